@@ -18,6 +18,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/quorum"
+	"nines/internal/base/recordvalues"
 	"nines/internal/existing/footprint"
 	"nines/internal/run/declared"
 	"nines/results"
@@ -70,6 +71,7 @@ func prepareEtcdServer(s map[string]string) (Prepared, error) {
 	g := results.Guarantees{Reads: reads, Txns: txns, Replicated: true, Source: "https://etcd.io/docs/v3.5/learning/api_guarantees/"}
 	g.Design.ScenarioTiming = true
 	g.LinearizableWrites = true
+	g.Watches = recordvalues.EveryChange
 	g.CommittedReads = true // a serializable read sees only applied entries
 	return Prepared{
 		Guarantees: g.WithDurability(results.DurableOnPowerLoss, false),

@@ -12,6 +12,7 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/quorum"
+	"nines/internal/base/recordvalues"
 	"nines/internal/existing/footprint"
 	"nines/results"
 )
@@ -48,6 +49,7 @@ func prepareZooKeeper(s map[string]string) (Prepared, error) {
 	}
 	g := results.Guarantees{Reads: "local", Replicated: true, Source: "https://zookeeper.apache.org/doc/current/zookeeperProgrammers.html#ch_zkGuarantees"}
 	g.LinearizableWrites = true
+	g.Watches = recordvalues.LatestValue
 	g.CommittedReads = true
 	g = g.WithDurability(results.DurableOnPowerLoss, false)
 	if s["endpoints"] != "" {

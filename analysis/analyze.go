@@ -72,6 +72,9 @@ func Analyze(in Input, opts Options) Summary {
 	s.setDowntime(downtime.Of(load, probes, number.Duration(s.Steady.From)))
 	s.setLosses(fates, probes)
 	s.setHolders(trial)
+	if events := fates.WatchEvents; events != nil {
+		s.Watchers = downtime.OfWatchers(load, events.History, s.Episodes)
+	}
 	s.setValidity(validity.Of(load, s.measured()))
 	return s
 }
@@ -186,6 +189,9 @@ func (s *Summary) setLosses(fates *loss.Fates, probes downtime.Probes) {
 	var messages []Messages
 	if fates.Messages != nil {
 		s.Messages, messages = fates.Deliveries(probes.DeliveryResumed)
+	}
+	if fates.WatchEvents != nil {
+		s.Messages, messages = fates.EventDeliveries()
 	}
 	for k, f := range fates.MeasuredSpans() {
 		e := &s.Episodes[f.Index]

@@ -106,6 +106,8 @@ type Summary struct {
 	// the service through a route, such as a proxy.
 	Application *Outages `json:"application,omitempty"`
 
+	Watchers *Watchers `json:"watchers,omitempty"` // set for the workload watchers
+
 	// AllParts is set in the last part of a trial that ran in several. The other fields cover only their own part.
 	AllParts *AllParts `json:"all_parts,omitempty"`
 

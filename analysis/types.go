@@ -243,6 +243,8 @@ type (
 	Belief = handover.Belief
 	// Messages describes the deliveries of a trial or an episode.
 	Messages = loss.Messages
+	// Watchers describes the watchers of a trial: their events and errors, and when they were silently behind.
+	Watchers = downtime.Watchers
 	// Writes counts lost writes. Its main fields are:
 	//   - Acknowledged: the writes that succeeded.
 	//   - Lost: those of them that were proven to be missing afterwards.

@@ -15,8 +15,17 @@ const (
 	Sets      Object = "sets"      // grow-only sets
 	Ranges    Object = "ranges"    // registers that are also read by range scans
 	Messages  Object = "messages"  // one queue or stream of a broker, which the probes use too
-	Watches   Object = "watches"   // registers whose changes one watcher on each node receives
 	Election  Object = "election"  // a register that only the elected holder of a lock may write
+	// Watches are registers whose changes one watcher on each node receives. The Result of a successful Write is its
+	// revision, which is its position in the server's order, or 0 if that is unknown. A watcher is one session, whose
+	// samples have the class Delivery and increasing times:
+	//
+	//   - A Receive is an event: Key, the value in Result, and its revision in Arg. The server has no further event
+	//     up to the revision in Expect.
+	//   - A Watch has the number of watched keys in Key. If it is OK, a stream has started, and Expect is the revision
+	//     at which the watcher has read the state, or 0. If it is Rejected, the server has compacted the changes before
+	//     the revision in Arg. Otherwise the stream has failed, or could not be started.
+	Watches Object = "watches"
 )
 
 // Held reports whether a lock value means that the lock is held. Such a value is a fencing token: it is

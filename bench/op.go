@@ -72,8 +72,8 @@ type Op struct {
 // A Reply is the response to a successful operation.
 type Reply struct {
 	// Value is the ID of the key's value before the operation: the result of a Read, or the value that a
-	// CAS compared. A CAS swapped if and only if Value equals Expect. A Write leaves Value 0. IdleValue
-	// means that the key is absent.
+	// CAS compared. A CAS swapped if and only if Value equals Expect. A Write leaves Value 0, except
+	// on [Watches]. IdleValue means that the key is absent.
 	Value uint64
 	Txn   *TxnReply // set only for Transact
 }

@@ -54,7 +54,7 @@ const (
 	Probe                      // measures outages: fixed-rate, pinned to one node, on separate keys
 	Preload                    // fills the keys before the trial
 	Final                      // reads everything back after the last heal
-	Delivery                   // a message that a consumer received, or the publish within a probe of delivery
+	Delivery                   // what a consumer or a watcher received, or a write that only probes delivery
 	Attempt                    // an attempt at a Main operation that failed and was repeated; see [Repeater]
 	Contender                  // what a contender of an [Election] did on its own, outside the main load
 )

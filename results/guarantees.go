@@ -42,6 +42,9 @@ type Guarantees struct {
 	// ReportsOutcomes means that replicated shards report how each transaction that was in doubt ended, so that
 	// atomicity can be checked.
 	ReportsOutcomes bool `json:"reports_outcomes,omitempty"`
+	// Watches is what the events of a watch guarantee: every-change or latest-value. It is empty if nines cannot watch
+	// the system.
+	Watches recordvalues.WatchLevel `json:"watches,omitempty"`
 	// Source is the page of the product's documentation that states the guarantees.
 	Source string `json:"source,omitempty"`
 	// Declared holds the guarantees that the scenario gave. The fields above already reflect them.

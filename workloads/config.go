@@ -85,6 +85,8 @@ const (
 	maxInitial = 1 << 30
 	// maxScan limits the size of a scan's result and the cost of checking it.
 	maxScan = 10_000
+	// maxWatched limits the keys of watchers.
+	maxWatched = 10_000
 	// maxMicros is the largest transaction that every system accepts.
 	maxMicros = 4096
 )
@@ -170,6 +172,12 @@ func (c *Config) validate(e *Entry) error {
 	}
 	if e.Object == bench.Election && (c.Keys != 1 || *c.Reads != 0) {
 		bad("keys and reads: the holder in %s writes one key, so it does not take these settings", e.Name)
+	}
+	if e.Object == bench.Watches && *c.Reads == 1 {
+		bad("reads: 1: %s needs writes, whose events it checks: want less", e.Name)
+	}
+	if e.Object == bench.Watches && c.Keys > maxWatched {
+		bad("keys: %d: want at most %d, because a watcher may have to read them all after an error", c.Keys, maxWatched)
 	}
 	errs = append(errs, c.validateTxns(e))
 	return errors.Join(errs...)

@@ -75,6 +75,8 @@ type World struct {
 	Txns bool
 	// Messages is true if the workload publishes to a broker's queue instead of writing keys.
 	Messages bool
+	// Watches is true if the workload watches its keys. The reply to a write then has its revision.
+	Watches bool
 	// Track, if not nil, wraps each session with a real server. node is an index into Nodes.
 	Track func(session bench.Client, node int, id uint64) bench.Client
 	// CASKeys is the number of keys, from key 0, that the workload may create by compare-and-swap.

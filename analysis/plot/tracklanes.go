@@ -93,7 +93,15 @@ func (l *trackLanes) addCluster() {
 			l.box(roleClass[r.Role], r.From, r.To, roleStripe)
 		}
 	}
+	if w := t.Watchers; w != nil {
+		for _, n := range w.ByNode[:min(len(w.ByNode), maxRoleLanes)] {
+			l.rows = append(l.rows, sanitize(watcherLabel(n.Node)))
+			l.outages("behind", n.Behind.List, wholeLane)
+		}
+	}
 }
+
+func watcherLabel(node string) string { return node + " watch" }
 
 // addShards adds the nodes that belong to no shard, and then a lane for each shard above those of its nodes.
 func (l *trackLanes) addShards() {

@@ -103,4 +103,5 @@ var roleClass = map[analysis.NodeRole]string{
 var laneKeys = []TrackKey{
 	{"serves", "shard serves"}, {"follows", "up"}, {"leads", "leader"}, {"holds", "acts as holder"}, {"lost", "knows no leader"}, {"paused", "paused"}, {"down", "down"},
 	{"cut", "isolated"}, {"unobserved", "not observed"}, {"one-kind", "no writes or no reads"}, {"out", "unavailable"},
+	{"behind", "silently behind"},
 }

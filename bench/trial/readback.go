@@ -65,7 +65,7 @@ func (t *trial) readBack(ctx context.Context) error {
 		t.note(results.NoteConverged, fmt.Sprintf("%v after the load had ended", took))
 	}
 	unhealed := t.checkHealed()
-	replicated := real && inspectable && shard.Replicates(f) && t.Consumers == nil
+	replicated := real && inspectable && shard.Replicates(f) && !t.usesBroker()
 	if replicated {
 		_, converged = t.await(ctx, t.settledSince(loadEnded))
 		if f.Replicas, f.Statuses = t.compareReplicas(ctx, servers, in, converged); f.Replicas != nil {
@@ -73,10 +73,13 @@ func (t *trial) readBack(ctx context.Context) error {
 		}
 	}
 	var err error
-	if t.Consumers != nil {
+	if t.usesBroker() {
 		err = t.drain(ctx)
 	} else {
 		err = t.readEveryKey(ctx, converged)
+	}
+	if t.hasWatchers() && err == nil { // their markers are writes, which would hide a lost one from the final reads
+		_, err = t.Consumers.Drain(ctx, t.Sources.Main(0), 0) // the cluster has had its time to settle
 	}
 	if inspectable && f.Statuses == nil {
 		if converged || !replicated { // otherwise the nodes have had the settle time twice
@@ -94,6 +97,11 @@ func (t *trial) statuses(in bench.Inspector) (all []results.Final) {
 	}
 	return all
 }
+
+func (t *trial) hasWatchers() bool {
+	return t.Consumers != nil && t.result.Facts.Object == bench.Watches
+}
+func (t *trial) usesBroker() bool { return t.Consumers != nil && !t.hasWatchers() }
 
 func (t *trial) drain(ctx context.Context) error {
 	t.Progress(Reading)

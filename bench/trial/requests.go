@@ -47,7 +47,7 @@ type extraRequest struct {
 func (t *trial) newExtraRequests() *extraRequests {
 	adds := func(f chaos.Fault) bool { return slices.ContainsFunc(chaos.KindsOf(f), faultkind.AddsRequests) }
 	needed := slices.ContainsFunc(t.Faults, func(s chaos.Step) bool { return adds(s.Fault) || slices.ContainsFunc(s.Stage, adds) })
-	if !needed || t.result.Facts.Probing || trialkind.Of(&t.result.Facts).OnExistingCluster() || t.Consumers != nil {
+	if !needed || t.result.Facts.Probing || trialkind.Of(&t.result.Facts).OnExistingCluster() || t.usesBroker() {
 		return nil
 	}
 	return &extraRequests{workload: t.Sources.Main(t.Load.Sessions + 1), isWritten: make(map[uint64]bool)}

@@ -49,7 +49,8 @@ type Config struct {
 	Recorder bench.Recorder
 	// Txns records transactions. It may be nil if the sources generate none.
 	Txns bench.TxnRecorder
-	// Consumers is set for the workload messages. Their drain replaces the final reads.
+	// Consumers is set for the workload messages. Their drain replaces the final reads. It is also set for the
+	// workload watchers, whose drain follows them.
 	Consumers Consumers
 	// Contenders is set for the workload leader-election. The faults of the target holder act on them.
 	Contenders Contenders
@@ -108,11 +109,11 @@ type Sources struct {
 	Probe func(node int) bench.Source
 	// Preload, if set, returns n sources that together write every key.
 	Preload func(n int) func(i int) bench.Source
-	// Final returns n sources that together read every key once. With Consumers, it returns probes of delivery.
+	// Final returns n sources that together read every key once. For a broker, it returns probes of delivery.
 	Final func(n int) func(i int) bench.Source
 }
 
-// Consumers receive the messages of a broker.
+// Consumers receive the messages of a broker, or the events of watched keys.
 type Consumers interface {
 	// Start returns the recorder to use instead of the given one.
 	Start(ctx context.Context, c bench.Cluster, base time.Time, sessions *atomic.Uint64, to bench.Recorder) bench.Recorder

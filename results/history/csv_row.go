@@ -37,6 +37,8 @@ const (
 	colReason
 	colUnfinished
 	colDoubtful
+	colRevision
+	colThrough
 	allColumns
 )
 
@@ -50,13 +52,15 @@ var historyColumns = [allColumns]table.Column{
 	colShard: {Name: "shard", Optional: true}, // written for a sharded system
 	// These are read only from an export.
 	colReason: {Name: "reason", Optional: true}, colUnfinished: {Name: "unfinished", Optional: true}, colDoubtful: {Name: "doubtful", Optional: true},
+	// These are for a history of watches.
+	colRevision: {Name: "revision", Optional: true}, colThrough: {Name: "through", Optional: true},
 }
 
 // The keywords that cells may hold, including Jepsen's synonyms.
 var (
 	kindWords = keywords[bench.Kind]{"kind", []keyword[bench.Kind]{
 		{"read", bench.Read}, {"write", bench.Write}, {"cas", bench.CAS}, {"txn", bench.Transact},
-		{acquire, bench.CAS}, {release, bench.CAS},
+		{acquire, bench.CAS}, {release, bench.CAS}, {"receive", bench.Receive}, {"watch", bench.Watch},
 	}}
 	outcomeWords = keywords[bench.Outcome]{"outcome", []keyword[bench.Outcome]{
 		{"ok", bench.OK}, {"rejected", bench.Rejected}, {"unknown", bench.Unknown}, {"dropped", bench.Dropped},
@@ -64,10 +68,11 @@ var (
 	}}
 	classWords = keywords[bench.Class]{"class", []keyword[bench.Class]{
 		{"main", bench.Main}, {"probe", bench.Probe}, {"preload", bench.Preload}, {"final", bench.Final}, {"attempt", bench.Attempt},
+		{"delivery", bench.Delivery},
 	}}
 	objectWords = keywords[bench.Object]{"object", []keyword[bench.Object]{
 		{"registers", bench.Registers}, {"accounts", bench.Accounts}, {"lists", bench.Lists}, {"counters", bench.Counters},
-		{"queues", bench.Queues}, {"sets", bench.Sets}, {"locks", bench.Locks}, {"ranges", bench.Ranges},
+		{"queues", bench.Queues}, {"sets", bench.Sets}, {"locks", bench.Locks}, {"ranges", bench.Ranges}, {"watches", bench.Watches},
 	}}
 )
 
@@ -267,7 +272,7 @@ func (r *row) parseSample() (s bench.Sample, ok bool) {
 	if !ok { // the remaining cells depend on the ones that failed to parse
 		return s, false
 	}
-	ok = r.parseOperands(&s)
+	ok = r.parseOperands(&s) && r.parseRevisions(&s)
 	r.parseReason(&s)
 	return s, ok
 }

@@ -42,6 +42,8 @@ func (r *row) parseOperands(s *bench.Sample) (ok bool) {
 		s.Arg = r.writtenValue(arg)
 	case bench.CAS:
 		return r.parseCAS(s, arg, result)
+	case bench.Receive, bench.Watch:
+		return r.parseWatcher(s)
 	}
 	return true
 }

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 
 	"nines/bench"
@@ -25,7 +26,7 @@ func (b *builder) setObject(o bench.Object) error {
 
 // validateObject rejects a history that the checker for its data type would misinterpret.
 func (b *builder) validateObject() error {
-	why := b.mixedTypes()
+	why := cmp.Or(b.mixedTypes(), b.watchesProblem())
 	switch locks := b.object == bench.Locks; {
 	case why != "":
 	case locks && b.opts.Lease <= 0:

@@ -71,6 +71,9 @@ func (h *History) columns(sharded bool) (all []int) {
 	if trialkind.Of(&h.Facts).OnExistingCluster() || h.Facts.Unfinished != nil {
 		all = append(all, colUnfinished, colDoubtful)
 	}
+	if trialkind.Of(&h.Facts).HasWatchers() {
+		all = append(all, colRevision, colThrough)
+	}
 	return all
 }
 
@@ -121,7 +124,7 @@ func (h *History) cell(b []byte, column int, s *bench.Sample, txns map[uint64]*b
 			return append(b, "false"...)
 		case record != nil && answered:
 			return append(b, quoted(string(h.csvFormatter().micros(nil, record.Txn, record.Reply)))...)
-		case record == nil && answered && s.Kind != bench.Write:
+		case record == nil && answered && s.Kind != bench.Write && s.Kind != bench.Watch:
 			return h.appendResult(b, s)
 		}
 	case colExpect:
@@ -148,6 +151,8 @@ func (h *History) cell(b []byte, column int, s *bench.Sample, txns map[uint64]*b
 		return append(b, quoted(h.phase(s))...)
 	case colReason:
 		return append(b, s.Reason().String()...)
+	case colRevision, colThrough:
+		return appendRevision(b, s, column)
 	case colUnfinished:
 		return append(b, h.Facts.Unfinished.Find(s).Class...)
 	case colDoubtful:

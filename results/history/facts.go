@@ -7,13 +7,16 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
 // baseFacts returns the Facts that do not depend on the times of the operations.
 func (b *builder) baseFacts() results.Facts {
+	g := guarantees[cmp.Or(b.opts.Check, Strict)]
+	g.Watches = recordvalues.WatchLevel(b.opts.Watches)
 	return results.Facts{
-		Guarantees: guarantees[cmp.Or(b.opts.Check, Strict)],
+		Guarantees: g,
 		Schema:     results.Schema, Trial: results.TrialName(b.opts.Name), System: b.opts.Name, Adapter: "recorded elsewhere", Repeat: 1, Host: "elsewhere",
 		Nodes: b.nodes.list, Deadline: cmp.Or(b.opts.Deadline, DefaultDeadline), Abandon: max(defaultAbandon, b.opts.Deadline),
 		Workload: "recorded", Object: b.object, Lease: b.opts.Lease, Bank: b.bank(), SLOTarget: DefaultTarget, SLOBin: b.opts.Bin, Txns: len(b.txns) > 0,

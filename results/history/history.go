@@ -55,6 +55,7 @@ type Options struct {
 	Initial  string           // a value, besides nil, that stands for an absent key
 	Check    Check            // default: [Strict]
 	Lease    time.Duration    // lock lease: a holder considers its lock expired after this time
+	Watches  string           // for a history of watches, what their events guarantee: every-change, latest-value or none
 	Faults   []bench.Interval // on the same clock as the file
 	Columns  string           // for a CSV request log: the role of each column, as in "start=time,latency=took:ms,status=code"
 	Nemesis  string           // for a Jepsen history: the operations that start and end faults, as in "stop-db=start-db", or "none"; default: inferred from their names

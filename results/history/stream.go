@@ -73,6 +73,9 @@ func (b *builder) readLog(in *bufio.Reader, format *requestlog.Format) (*Stream,
 	if o := &b.opts; o.Check != "" && o.Check != Nothing || o.Initial != "" || o.Lease != 0 {
 		return nil, &Problem{File: b.path, Text: "this is a request log, which has no keys or values, so its consistency cannot be checked: remove --check, --initial and --lease"}
 	}
+	if why := b.watchesProblem(); why != "" {
+		return nil, &Problem{File: b.path, Text: why}
+	}
 	selection := requestlog.Selection{Labels: b.opts.Labels, ExcludeLabels: b.opts.ExcludeLabels, Run: b.opts.Run, Reads: b.opts.Reads, Writes: b.opts.Writes}
 	if b.opts.Period == 0 && b.opts.To == "" {
 		selection.MaxPeriod = maxPeriod

@@ -84,6 +84,8 @@ func (p *PlannedTrial) loadRequirements() []requirement {
 	return []requirement{
 		{metric.Broker, kind.UsesBroker(), "measured only by the workload messages"},
 		{metric.Election, kind.ElectsHolder(), "measured only by the workload leader-election"},
+		{metric.Watchers, kind.HasWatchers(), "measured only by the workload watchers"},
+		{metric.Deliveries, kind.UsesBroker() || kind.HasWatchers(), "measured only by the workloads messages and watchers"},
 		{metric.Writes | metric.UniqueWrites | metric.WorkloadWrites, !p.ReadOnly,
 			"not measured, because this " + command + " sends no writes: " + adviceWithoutWrites},
 		{metric.WorkloadReads, !p.NoReads, "not measured, because the workload has no reads outside transactions: use latency_p99 or the like"},

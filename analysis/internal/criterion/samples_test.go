@@ -21,7 +21,7 @@ func TestOutageThatSpansTwoFaults(t *testing.T) {
 	})
 	want := map[string]Status{}
 	for _, m := range metric.All() {
-		if m.Statistic == metric.TotalLength && !m.Needs(metric.Broker) {
+		if m.Statistic == metric.TotalLength && !m.Needs(metric.Broker|metric.Watchers) {
 			want[m.ID.Short()+" < 2500ms"] = Fail
 			want[m.ID.Short()+" < 3500ms"] = Pass
 		}

@@ -57,7 +57,7 @@ type Episode struct {
 	HealReach   Reach             `json:"heal_reach"`
 	Lasting     Lasting           `json:"lasting"`
 	Writes      *loss.Writes      `json:"writes,omitempty"`   // nil unless probes wrote each key once
-	Messages    *loss.Messages    `json:"messages,omitempty"` // set for the workload messages
+	Messages    *loss.Messages    `json:"messages,omitempty"` // set for the workloads messages and watchers
 	Holders     *handover.Holders `json:"holders,omitempty"`  // set for the workload leader-election
 	Failover    *Failover         `json:"failover,omitempty"` // nil if the fault is n/a, and in older files
 
@@ -70,6 +70,8 @@ type Episode struct {
 	// OutApplication is the total time in which no workload operation succeeded: see
 	// [Result].Application.
 	OutApplication *Stretches `json:"out_application,omitempty"`
+	// SilentlyBehind is the time in which a watcher lacked an acknowledged write, and had no error.
+	SilentlyBehind *Stretches `json:"silently_behind,omitempty"`
 
 	// Requests counts the operations that were scheduled while the fault was active, from the
 	// start of its injection to the end of its healing. It is nil if the fault was not injected.

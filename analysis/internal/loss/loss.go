@@ -13,6 +13,7 @@ import (
 type Fates struct {
 	*record.Trial
 	Messages     *MessageHistory    // nil unless the workload is messages
+	WatchEvents  *EventHistory      // nil unless the workload is watchers
 	once         []onceWritten      // sorted by key; nil unless probes write each key once
 	onceLost     map[uint64]fate    // by key, those of them that were lost
 	workloadLost []fate             // the lost writes that are not in once
@@ -28,6 +29,7 @@ func Of(trial *record.Trial) *Fates {
 	t.restarts = sync.OnceValue(t.collectRestarts)
 	t.compareFinalReads()
 	t.compareMessages()
+	t.compareEvents()
 	return t
 }
 

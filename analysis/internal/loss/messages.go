@@ -16,11 +16,12 @@ import (
 )
 
 // Messages describes the deliveries of a trial or an episode. [Writes] counts the confirmed and the lost
-// messages.
+// messages. For watchers, a message is a change, and each of them must receive it.
 type Messages struct {
-	Duplicated int `json:"duplicated"` // deliveries of a message that had been delivered before
-	Reordered  int `json:"reordered"`  // messages that a consumer received after a later one of the same publisher
-	Unexpected int `json:"unexpected"` // deliveries of a message that was rejected or never published
+	Duplicated int `json:"duplicated"`       // deliveries of a message that had been delivered before
+	Reordered  int `json:"reordered"`        // messages that a consumer received after a later one of the same publisher
+	Unexpected int `json:"unexpected"`       // deliveries of a message that was rejected or never published
+	Missed     int `json:"missed,omitempty"` // changes that a watcher was guaranteed to receive, and did not
 	// EndToEnd is the time from when a publish was due until the first delivery. It is nil in an episode, and if
 	// no consumer ran during the load.
 	EndToEnd *speed.Quantiles `json:"end_to_end,omitempty"`

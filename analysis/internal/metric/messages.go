@@ -6,7 +6,7 @@ import (
 	"nines/results"
 )
 
-// The metrics of the workload messages.
+// The metrics of the workload messages. The workload watchers has those of single deliveries too.
 const (
 	PublishDowntime    ID = "publish_downtime_ms"
 	DeliveryDowntime   ID = "delivery_downtime_ms"
@@ -49,13 +49,13 @@ func messages() []Metric {
 		m.Details = nil
 		m.GoBench = GoUnits{}
 		m.Trial = func(s *analysis.Summary) Sample {
-			if s.Messages == nil {
+			if s.Messages == nil || s.Watchers != nil {
 				return None()
 			}
 			return trial(s)
 		}
 		m.Episode = func(e *Episode) Sample {
-			if e.Trial.Messages == nil {
+			if e.Trial.Messages == nil || e.Trial.Watchers != nil {
 				return None()
 			}
 			return episode(e)
@@ -70,7 +70,7 @@ func messages() []Metric {
 			return read(all)
 		}
 		m.Better = results.Less
-		m.Requires = Broker
+		m.Requires |= Deliveries
 		m.Trial = func(s *analysis.Summary) Sample { return orNone(s.Messages) }
 		m.Episode = func(e *Episode) Sample { return orNone(e.Messages) }
 		return m
@@ -84,7 +84,7 @@ func messages() []Metric {
 	endToEnd := func(id ID, label string, q float64, which string, join Join) Metric {
 		m := of(Metric{
 			ID: id, Unit: Milliseconds, Label: label, Missing: TooFewSamples, Group: groupOfQuantile(q), Join: join,
-			Definition: which + " time from the scheduled publish of a message until its first delivery, over the whole measured period",
+			Definition: which + " time from the scheduled send time of a message until its first delivery, or of a write until a watcher had its value or a later one, over the whole measured period",
 		}, func(m *analysis.Messages) Sample {
 			if m.EndToEnd == nil {
 				return None()
@@ -98,14 +98,14 @@ func messages() []Metric {
 		renamed(writeDowntime(), PublishDowntime, "publish downtime", "total time in which no node confirmed a message"+untilNext),
 		renamed(readDowntime(), DeliveryDowntime, "delivery downtime", "total time in which no new message reached a consumer, also because none could be published"+untilNext),
 		renamed(lostWrites(), LostMessages, "lost messages", "confirmed messages that were never delivered; a lower bound unless the broker reported that it held no more").in(MessageFaultTable),
-		count(DuplicatedMessages, "duplicated", "deliveries of a message that had been delivered before", func(m *analysis.Messages) int { return m.Duplicated }),
-		count(ReorderedMessages, "reordered", "messages that a consumer received after a later one of the same publisher", func(m *analysis.Messages) int { return m.Reordered }),
-		count(UnexpectedMessages, "unexpected", "deliveries of a message that was damaged, rejected or never published", func(m *analysis.Messages) int { return m.Unexpected }),
+		count(DuplicatedMessages, "duplicated", "deliveries of a message that had been delivered before, or of an event to the same watcher", func(m *analysis.Messages) int { return m.Duplicated }),
+		count(ReorderedMessages, "reordered", "messages that a consumer received after a later one of the same publisher, or events that a watcher received after a later one", func(m *analysis.Messages) int { return m.Reordered }),
+		count(UnexpectedMessages, "unexpected", "deliveries of a message or an event that was damaged, rejected or never sent", func(m *analysis.Messages) int { return m.Unexpected }),
 		endToEnd(EndToEndP50, "p50 end to end", 0.5, "median", Percentile),
 		endToEnd(EndToEndP99, "p99 end to end", 0.99, "99th percentile of the", Percentile),
 		endToEnd(EndToEndMax, "max end to end", 1, "longest", HighestPart),
 		of(Metric{
-			ID: BacklogTime, Unit: Milliseconds, Label: "backlog time", Group: flaws.Duration, Join: HighestPart, Tables: MessageFaultTable,
+			ID: BacklogTime, Unit: Milliseconds, Label: "backlog time", Group: flaws.Duration, Join: HighestPart, Tables: MessageFaultTable, Requires: Broker,
 			Definition: "time from the end of the delivery outage, or from the start of the fault if there was none, until every earlier message had been delivered",
 		}, func(m *analysis.Messages) Sample { return Of(m.Backlog) }),
 	}

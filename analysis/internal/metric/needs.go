@@ -32,6 +32,8 @@ const (
 	Replacement                      // a fault is a replacement
 	CPUModel                         // CPU time is modeled
 	Election                         // the workload is leader-election
+	Watchers                         // the workload is watchers
+	Deliveries                       // the workload is messages or watchers
 )
 
 // Needs reports whether the metric needs any of the conditions. A metric of outages needs the requests that show them.

@@ -17,6 +17,7 @@ func Summary() []ID {
 		WriteDowntime, PublishDowntime, DeliveryDowntime, TotalDowntime,
 		FaultSuccessRatio, FaultP99, FaultErrorRate, LostWrites, LostMessages,
 		Commits, AbortRate, EndToEndP50, EndToEndP99, NeedlessHandovers, HolderOverlap,
+		SilentlyBehind,
 	}
 }
 
@@ -42,6 +43,7 @@ func Appended() []Metric {
 		NewLeader, FirstWrite, ConnectDowntime, FailedRequests, OperationDuration, FullRedundancy,
 		"read_latency_p50_ms", "read_latency_p99_ms", "write_latency_p50_ms", "write_latency_p99_ms",
 		ModeledUtilization, Handovers, NeedlessHandovers, HolderOverlap,
+		SilentlyBehind, MissedEvents,
 	)
 }
 

@@ -20,6 +20,7 @@ const (
 	AllProbesInSLO // only a success within the deadline ends an outage
 	WriteProbesInSLO
 	RoutedRequests // the workload, if it reaches the service through a route
+	WatchedWrites  // the acknowledged writes, until every watcher has them or an error
 )
 
 // A Statistic is what a metric says about the outages of its stream.
@@ -50,6 +51,10 @@ func (st Stream) In(s *analysis.Summary) *analysis.Outages {
 		if s.Application != nil {
 			return s.Application
 		}
+	case WatchedWrites:
+		if s.Watchers != nil {
+			return &s.Watchers.Behind
+		}
 	}
 	return new(analysis.Outages)
 }
@@ -74,6 +79,8 @@ func (st Stream) needs() Need {
 		return 0
 	case RoutedRequests:
 		return Route
+	case WatchedWrites:
+		return Watchers
 	case WriteProbes, WriteProbesInSLO:
 		return Probes | Writes
 	}

@@ -145,6 +145,7 @@ func propertyName(check string, g results.Guarantees) string {
 		"counters": "counter", "queues": "queue", "sets": "set", "exclusive": "mutual exclusion", "scans": "range scan",
 		"recovered": "recovery", "integrity": "data integrity",
 		"writes": "write linearizability", "committed": "committed read", "fenced": "fencing",
+		"events-ordered": "event order", "events-unique": "event uniqueness", "events-complete": "event completeness", "events-written": "event integrity",
 	}[check]
 	switch {
 	case check == "isolated" && slices.Contains(txn.Levels(), txn.Level(g.Txns)):

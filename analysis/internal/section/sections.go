@@ -70,6 +70,7 @@ var sections = []struct {
 	{"by-node", Details, files, measurement, tables(downtimeByNode)},
 	{"incidents", Details, everywhere | ShortMarkdown, measurement, tables(incidents)},
 	{"lost-writes", Details, everywhere, measurement, tables(lostWrites, messagesByFault)},
+	{"watchers", Details, everywhere, measurement, tables(watchersByFault, watchersByNode)},
 	{"simulated", Details, everywhere | ShortMarkdown, measurement, tables(realAgainstVirtual)},
 	{"breakdown", Details, files, measurement, tables(userWindows, byKind, byKindAndNode, byNodeDuringFaults)},
 	{"steady-state", Details, files, measurement, tables(steadyState)},

@@ -128,7 +128,8 @@ func (r *Report) overview(short bool) []Table {
 	}
 	faults.detail = len(outages.Rows) > 0 && !slices.ContainsFunc(run.Trials, breaksDown) && !slices.Contains(faults.Notes, firstWriteNote)
 	faults.detail = faults.detail || !short && run.Tabulated() // the failover table has its downtimes
-	all := nonEmpty(outages, faults, maintenance, shardOverview(run, systems, short), failovers, messageOverview(run, systems), costOverview(run, systems), utilizationOverview(systems), latency)
+	all := nonEmpty(outages, faults, maintenance, shardOverview(run, systems, short), failovers, messageOverview(run, systems), watcherOverview(run, systems),
+		costOverview(run, systems), utilizationOverview(systems), latency)
 	for i := range all {
 		if t := &all[i]; short && len(run.Systems) == 1 && t.Columns[0] == nameColumn("system") {
 			t.drop(0)
@@ -184,6 +185,9 @@ func faultMetrics(run *view.Run, systems []*view.System, faults []view.Fault) []
 	}
 	if election := metric.NewLeader.Metric(); !measured(downtime) && measured(election) { // the run has no probes
 		shown = slices.Insert(shown, 1, election)
+	}
+	if behind := metric.SilentlyBehind.Metric(); measured(behind) {
+		shown = slices.Insert(shown, 1, behind)
 	}
 	if hasMessages(run) {
 		shown = metrics(metric.PublishDowntime, metric.DeliveryDowntime, metric.BacklogTime, metric.LostMessages)

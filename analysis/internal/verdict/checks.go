@@ -66,6 +66,9 @@ func (t *trial) checkers() []checker {
 	if t.Kind().HasNodeStates() {
 		all = append(all, checker{"agreement", of(t.converged), ""})
 	}
+	if t.events != nil {
+		all = append(all, t.eventCheckers()...)
+	}
 	if t.Kind().ElectsHolder() {
 		return append(all, t.electionCheckers()...)
 	}

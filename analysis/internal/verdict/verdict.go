@@ -3,6 +3,7 @@
 package verdict
 
 import (
+	"slices"
 	"time"
 
 	"nines/analysis/internal/loss"
@@ -23,6 +24,7 @@ type Result struct {
 type trial struct {
 	record.Trial
 	messages    *loss.MessageHistory // nil unless the workload is messages
+	events      *loss.EventHistory   // nil unless the workload is watchers
 	causeOfLoss func(write *bench.Sample) *record.Span
 	firstWrites map[record.LeaderTerm]time.Duration // see firstWritesOfLeaders
 	beliefs     []bench.Sample                      // see recordedBeliefs
@@ -30,11 +32,18 @@ type trial struct {
 }
 
 func newTrial(recorded *loss.Fates) *trial {
-	t := &trial{Trial: *recorded.Trial, messages: recorded.Messages, causeOfLoss: recorded.Cause}
+	t := &trial{Trial: *recorded.Trial, messages: recorded.Messages, events: recorded.WatchEvents, causeOfLoss: recorded.Cause}
+	if t.events != nil {
+		t.Samples = slices.DeleteFunc(slices.Clone(t.Samples), func(s bench.Sample) bool { return !isOnKeys(&s) })
+	}
 	t.firstWrites = t.firstWritesOfLeaders()
 	t.beliefs = t.recordedBeliefs()
 	return t.withClockErrors()
 }
+
+// isOnKeys reports whether the checks of keys need a sample. They need none of the watchers, whose markers follow the
+// final reads.
+func isOnKeys(s *bench.Sample) bool { return s.Class != bench.Delivery }
 
 // Of checks a trial.
 func Of(recorded *loss.Fates) Result {
@@ -66,5 +75,5 @@ func (t *trial) checked() int {
 	case t.messages != nil && t.messages.Unreadable == nil:
 		return int(t.Thinned.Operations)
 	}
-	return t.parts.checked
+	return t.parts.checked + t.parts.events
 }

@@ -133,6 +133,8 @@ func (t *trial) describeOp(s *bench.Sample) string {
 		return fmt.Sprintf("%s was elected with the fencing token %d", bench.ContenderName(s.User), s.Arg)
 	case s.Kind == bench.Write && s.Expect != 0:
 		return fmt.Sprintf("write %s to %s with the fencing token %d", arg, key, s.Expect)
+	case t.events != nil && (s.Kind == bench.Watch || s.Kind == bench.Receive):
+		return t.describeWatch(s)
 	case s.Kind == bench.Write:
 		return fmt.Sprintf("write %s to %s", arg, key)
 	case recordvalues.IsMismatch(s) && s.Kind == bench.CAS:

@@ -14,7 +14,7 @@ func (r *Run) AvailabilityMetric() metric.Metric {
 	switch {
 	case r.DowntimeMetric() != metric.WriteDowntime:
 		return metric.Availability.Metric()
-	case slices.ContainsFunc(r.Trials, func(t *analysis.Summary) bool { return t.Messages != nil }):
+	case slices.ContainsFunc(r.Trials, func(t *analysis.Summary) bool { return t.Messages != nil && t.Watchers == nil }):
 		return metric.PublishAvailability.Metric()
 	}
 	return metric.WriteAvailability.Metric()

@@ -25,7 +25,7 @@ type Request struct {
 	MoreFiles                       []string
 	Deadline, Bin, Cutoff, Period   time.Duration
 	Faults, Initial, Check, Columns string
-	Nemesis                         string
+	Nemesis, Watches                string
 	Lease                           time.Duration
 	Name, Out                       string
 	Labels, ExcludeLabels           []string

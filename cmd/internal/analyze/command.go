@@ -31,6 +31,7 @@ type Command struct {
 	Initial  string        `placeholder:"VALUE" group:"History:" help:"The value of a key that was never written, in addition to nil and an empty cell."`
 	Check    string        `default:"" enum:",strict,serializable,snapshot-isolation,read-committed,none" placeholder:"KIND" group:"History:" help:"Consistency model: strict (linearizable, or strict serializable for transactions), serializable, snapshot-isolation, read-committed or none. Default: strict, or for a trial the system's own guarantee."`
 	Lease    time.Duration `placeholder:"TIME" group:"History:" help:"For a history of locks: the lease, counted from the acquire request."`
+	Watches  string        `default:"" enum:",every-change,latest-value,none" placeholder:"LEVEL" group:"History:" help:"For a history of watches: what their events guarantee: every-change, latest-value or none."`
 	Name     string        `placeholder:"NAME" group:"Output:" help:"Name of the system in the output. Default: the file name."`
 	Out      string        `placeholder:"DIR" group:"Output:" help:"Also write the full report to this directory, which must be new or empty."`
 	JSON     bool          `group:"Output:" help:"Print the JSON object on a terminal too."`
@@ -66,7 +67,7 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 	o := thresholdreport.Options{Command: "nines analyze", Thresholds: c.Threshold, JUnit: c.JUnit, Out: c.Out, AcceptPartialView: c.AcceptPartialView}
 	r := Request{
 		History: c.History, MoreFiles: c.More, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Faults: c.Faults,
-		Columns: c.Columns, Initial: c.Initial, Check: c.Check, Lease: c.Lease, Name: c.Name, Out: c.Out,
+		Columns: c.Columns, Initial: c.Initial, Check: c.Check, Lease: c.Lease, Watches: c.Watches, Name: c.Name, Out: c.Out,
 		Nemesis: c.Nemesis, Labels: c.Label, ExcludeLabels: c.Exclude, LogRun: c.LogRun, JSON: c.JSON, Verbose: c.Verbose,
 		Histogram: c.Histogram, From: c.From, To: c.To, Reads: c.Reads, Writes: c.Writes, Unfinished: new(UnfinishedOutput),
 	}

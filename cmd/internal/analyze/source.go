@@ -57,6 +57,7 @@ func (s *source) close() {
 func (c *Request) open() (in source, err error) {
 	opts := history.Options{
 		Name: c.Name, Deadline: c.Deadline, Bin: c.Bin, Cutoff: c.Cutoff, Period: c.Period, Initial: c.Initial, Check: history.Check(c.Check), Lease: c.Lease,
+		Watches: c.Watches,
 		Columns: c.Columns, Nemesis: c.Nemesis, Labels: c.Labels, ExcludeLabels: c.ExcludeLabels, Run: c.LogRun, MoreFiles: c.MoreFiles,
 		Reads: c.Reads, Writes: c.Writes, From: c.From, To: c.To,
 	}
@@ -117,6 +118,7 @@ func (c *Request) refuseFileFlags() error {
 		{"to", "it records its measured period, which --period shortens", c.To != ""},
 		{"initial", "its keys have no initial value", c.Initial != ""},
 		{"lease", "its scenario sets the lease of its locks", c.Lease != 0},
+		{"watches", "its system declares what its watches guarantee", c.Watches != ""},
 		{"name", "its system already has a name", c.Name != ""},
 		{"nemesis", "it records its own faults", c.Nemesis != ""},
 	} {

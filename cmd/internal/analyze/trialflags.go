@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/recordvalues"
 	"nines/results"
 	"nines/results/history"
 )
@@ -14,6 +15,17 @@ func LeaseOf(f *results.Facts) time.Duration {
 		return 0
 	}
 	return f.Lease
+}
+
+// WatchesOf returns what the events of a trial's history are checked for, or "" if it has none.
+func WatchesOf(f *results.Facts) string {
+	switch {
+	case f.Object != bench.Watches:
+		return ""
+	case f.Cut:
+		return string(recordvalues.UncheckedWatches)
+	}
+	return string(f.Guarantees.Watches)
 }
 
 // CheckOf returns the consistency check that applies to a trial's history. None applies if operations

@@ -107,5 +107,8 @@ func (c *Request) analyzeArgs(dir string, in *analysis.Input) []string {
 	if check := analyze.CheckOf(&in.Facts); check != history.Strict {
 		args = append(args, "--check", string(check))
 	}
+	if level := analyze.WatchesOf(&in.Facts); level != "" {
+		args = append(args, "--watches", level)
+	}
 	return args
 }

@@ -135,20 +135,8 @@ func (c *Consumers) resume(ctx context.Context) {
 
 // sendMarker probes delivery through a node, and records that as a final read.
 func (c *Consumers) sendMarker(ctx context.Context, probes bench.Source, node int) error {
-	ctx, cancel := context.WithTimeout(ctx, markerTimeout)
-	defer cancel()
 	var op bench.Op
 	probes.Next(&op)
-	s := bench.Sample{Session: c.sessions.Add(1), Arg: op.Arg, Node: uint16(node), Kind: op.Kind, Class: bench.Final, Tries: 1}
-	s.Sent = time.Since(c.base)
-	session, err := c.cluster.Dial(ctx, c.cluster.Nodes()[node], s.Session)
-	if err == nil {
-		var r bench.Reply
-		r, err = session.Do(ctx, &op)
-		s.Result = r.Value
-		_ = session.Close() // the outcome is known
-	}
-	s.Due, s.Done, s.Outcome = s.Sent, time.Since(c.base), bench.OutcomeOf(err)
-	c.add(s)
+	_, err := c.perform(ctx, &op, node, bench.Final)
 	return err
 }

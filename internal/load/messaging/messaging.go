@@ -1,4 +1,5 @@
-// Package messaging runs the consumers of the workload messages, and drains the queue at the end.
+// Package messaging runs the consumers of the workload messages and the watchers of the workload watchers, and
+// waits for their last deliveries at the end.
 //
 // A broker's client publishes the message Arg for a [bench.Write], and has one consumer in each session that
 // performs [bench.Receive]. A probe of delivery is a [bench.Read] that has an Arg. This package turns it into
@@ -43,28 +44,15 @@ func QueueName(keys string) string {
 
 // Consumers is one consumer for each node, and the messages that they have yet to receive.
 type Consumers struct {
-	live bool
-
-	// Set by Start.
-	ctx      context.Context
-	cancel   context.CancelFunc
-	cluster  bench.Cluster
-	base     time.Time
-	sessions *atomic.Uint64
-	running  sync.WaitGroup
-
+	group
+	live     bool
 	failures failures
-
-	recording sync.Mutex
-	to        bench.Recorder
 
 	mu sync.Mutex
 	// pending has the messages that are being published, or were confirmed and not received. A channel that is
 	// not nil is closed on receipt.
 	pending  map[uint64]chan struct{}
 	progress time.Time // when a message was last received that no probe was waiting for
-	samples  []bench.Sample
-	failure  error
 }
 
 // New returns consumers that receive during the load if live is set, and otherwise only in the drain.
@@ -75,63 +63,11 @@ func New(live bool) *Consumers {
 // Start begins to consume. From then on, all samples must go to the recorder that it returns. The caller must
 // call Stop.
 func (c *Consumers) Start(ctx context.Context, cluster bench.Cluster, base time.Time, sessions *atomic.Uint64, to bench.Recorder) bench.Recorder {
-	c.ctx, c.cancel = context.WithCancel(ctx)
-	c.cluster, c.base, c.sessions, c.to = cluster, base, sessions, to
-	c.running.Go(func() {
-		for sleep.For(c.ctx, 100*time.Millisecond) {
-			c.flush()
-		}
-	})
+	c.start(ctx, cluster, base, sessions, to)
 	if c.live {
 		c.startConsumers()
 	}
 	return c
-}
-
-// Stop ends the consumers, and returns the error of a client or of the recorder, if one has failed. It may
-// be called again.
-func (c *Consumers) Stop() error {
-	c.cancel()
-	c.running.Wait()
-	c.flush()
-	return c.err()
-}
-
-// Record implements [bench.Recorder].
-func (c *Consumers) Record(batch []bench.Sample) error {
-	c.recording.Lock()
-	defer c.recording.Unlock()
-	return c.to.Record(batch)
-}
-
-func (c *Consumers) add(s bench.Sample) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.samples = append(c.samples, s)
-}
-
-func (c *Consumers) flush() {
-	c.mu.Lock()
-	batch := c.samples
-	c.samples = nil
-	c.mu.Unlock()
-	if len(batch) > 0 {
-		c.fail(c.Record(batch))
-	}
-}
-
-func (c *Consumers) fail(err error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.failure == nil {
-		c.failure = err
-	}
-}
-
-func (c *Consumers) err() error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.failure
 }
 
 func (c *Consumers) startConsumers() {
@@ -144,7 +80,7 @@ func (c *Consumers) startConsumers() {
 					return
 				}
 				c.failures.observe(node, len(c.cluster.Nodes()), err)
-				if !sleep.For(c.ctx, 100*time.Millisecond) {
+				if !sleep.For(c.ctx, retryInterval) {
 					return
 				}
 			}
@@ -178,9 +114,9 @@ func (c *Consumers) consume(node int) error {
 }
 
 func (c *Consumers) received(s bench.Sample) {
+	c.add(s)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.samples = append(c.samples, s)
 	switch waiting, ok := c.pending[s.Result]; {
 	case waiting != nil:
 		close(waiting)

@@ -23,6 +23,7 @@ type Kind struct {
 	broker      bool // the workload is messages
 	election    bool // the workload is leader-election
 	routed      bool // a proxy or a client library chooses the node of each request of the workload
+	watchers    bool // the workload is watchers
 }
 
 // Of returns the kind of a trial. Each trait follows from one field, whose zero value means an ordinary run. So
@@ -39,6 +40,7 @@ func Of(f *results.Facts) Kind {
 		broker:     f.Object == bench.Messages,
 		election:   f.Object == bench.Election,
 		routed:     f.Route != "",
+		watchers:   f.Object == bench.Watches,
 	}
 	if e := f.Elsewhere; e != nil {
 		k.imported = true
@@ -116,6 +118,9 @@ func (k Kind) ElectsHolder() bool { return k.election }
 // LoadChoosesNodes reports whether each request of the workload went to the node that the load chose for it. A route
 // chooses by itself, and so does the client of a lock's holder.
 func (k Kind) LoadChoosesNodes() bool { return !k.routed && !k.election }
+
+// HasWatchers reports whether the history has the events of watched keys. It has nothing to do with nines watch.
+func (k Kind) HasWatchers() bool { return k.watchers }
 
 // OnlyObserves reports whether the trial is a watch, or sends nothing but probes to an existing cluster. Such a
 // trial has no transient of its own making to wait for.

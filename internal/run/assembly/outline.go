@@ -32,7 +32,7 @@ func OutlineOf(p Trial) setup.Outline {
 	}
 	readsInTxns := f.Txns && f.Object != bench.Counters
 	writesInTxns := f.Txns && f.Object != bench.Ranges
-	plainRegisters := f.Object == bench.Registers && !slices.Contains(workload.Kinds(0), bench.CAS) // others read before they swap
+	plainRegisters := (f.Object == bench.Registers || f.Object == bench.Watches) && !slices.Contains(workload.Kinds(0), bench.CAS) // others read before they swap
 	o.NoReads = readsInTxns || f.Object == bench.Election || plainRegisters && p.Scenario.Workload.Reads == 0
 	o.NoWrites = writesInTxns || plainRegisters && p.Scenario.Workload.Reads == 1
 	return o

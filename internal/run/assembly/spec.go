@@ -132,6 +132,9 @@ func (x *Spec) Config(dir string) (trial.Config, *setup.Logs, error) {
 		c := messaging.New(x.Scenario.Workload.Consume)
 		consumers, world.Track = c, c.Track
 	}
+	if world.Watches {
+		consumers = messaging.NewWatchers(x.Workload.Config().Keys)
+	}
 	var meter usage.Meter
 	var there host.World
 	start := func(w host.World) (bench.Cluster, error) { return x.savingWorld(&there).start(w, &meter) }

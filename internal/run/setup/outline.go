@@ -16,7 +16,7 @@ type Outline struct {
 func (p Trial) Outline() Outline {
 	s, load := p.Scenario, &p.Scenario.Load
 	f := results.Facts{System: p.Label, Variant: p.Variant, Duration: s.Duration, Probe: s.Probes.Period(), Once: s.Probes.Once}
-	if object := WorkloadOf(s.Workload.Name).Object; object == bench.Messages || object == bench.Election {
+	if object := WorkloadOf(s.Workload.Name).Object; object == bench.Messages || object == bench.Election || object == bench.Watches {
 		f.Object = object
 	}
 	if load.Ramp == nil && load.Burst == nil && load.Diurnal == nil && load.Schedule == nil {

@@ -184,6 +184,7 @@ func (x *Spec) World(dir string) (host.World, error) {
 		w.CPUCosts = model.CPUCosts
 	}
 	w.Txns, w.Messages = x.Workload.Txns(), HasMessages(s)
+	w.Watches = x.Workload.Object() == bench.Watches
 	if x.Workload.CAS() && (!s.Workload.Preload || x.Workload.Object() == bench.Locks) {
 		w.CASKeys = x.Workload.Config().Keys
 	}

@@ -17,6 +17,7 @@ import (
 // Open implements [nines/adapters/server.Opener]. With the route Hosts, the application has one client
 // for all nodes, with the library's default reconnection and retries.
 func (s *Server) Open(_ context.Context, all []host.Place, w *host.World) (bench.Dialer, error) {
+	s.revisions = w != nil && w.Watches
 	if s.Route != route.Hosts {
 		return nil, nil
 	}
@@ -47,7 +48,7 @@ type application struct {
 // Dial implements [bench.Dialer]. The node name comes from the load's balancing policy, but the client
 // library chooses the node that serves.
 func (a *application) Dial(_ context.Context, name string, _ uint64) (bench.Client, error) {
-	s := &session{client: a.client, keys: a.world.Keys, stale: a.server.Reads == etcd.Serializable}
+	s := &session{client: a.client, keys: a.world.Keys, stale: a.server.Reads == etcd.Serializable, revisions: a.world.Watches}
 	return &appSession{s, a, slices.Index(a.world.Nodes, name)}, nil
 }
 

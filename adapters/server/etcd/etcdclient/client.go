@@ -41,7 +41,8 @@ type Server struct {
 	// BypassLearners sends the requests that a learner would reject to a node that is a voting member.
 	BypassLearners bool
 
-	router router
+	router    router
+	revisions bool // set by Open: see [host.World].Watches
 
 	mu           sync.Mutex
 	clients      map[string]*clientv3.Client // by node name
@@ -139,7 +140,7 @@ func (s *Server) Dial(_ context.Context, at host.Place, keys string, _ uint64) (
 	if err != nil {
 		return nil, err
 	}
-	pinned := &session{client: c, keys: keys, stale: s.Reads == etcd.Serializable}
+	pinned := &session{client: c, keys: keys, stale: s.Reads == etcd.Serializable, revisions: s.revisions}
 	if s.BypassLearners {
 		return routedSession{pinned, s, at}, nil
 	}
@@ -205,6 +206,8 @@ type session struct {
 	keys   string
 	stale  bool   // reads are serializable
 	member uint64 // the member that sent the last response
+
+	revisions bool // the reply to a write has its revision
 }
 
 // Close implements [bench.Client]. The shared connection stays open.
@@ -217,7 +220,7 @@ func (s *session) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err erro
 	case bench.Read:
 		r, err = s.read(ctx, key)
 	case bench.Write:
-		err = s.write(ctx, key, op)
+		r, err = s.write(ctx, key, op)
 	case bench.CAS:
 		r, err = s.swap(ctx, key, op)
 	case bench.Transact:
@@ -231,12 +234,16 @@ func (s *session) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err erro
 	return r, nil
 }
 
-func (s *session) write(ctx context.Context, key string, op *bench.Op) error {
+func (s *session) write(ctx context.Context, key string, op *bench.Op) (r bench.Reply, err error) {
 	done, err := s.client.Put(ctx, key, string(stored.Value(op.Arg, op.Size)))
-	if err == nil {
-		s.member = done.Header.MemberId
+	if err != nil {
+		return r, err
 	}
-	return err
+	s.member = done.Header.MemberId
+	if s.revisions {
+		r.Value = uint64(done.Header.Revision)
+	}
+	return r, nil
 }
 
 // key returns the name of a key in etcd.

@@ -27,6 +27,8 @@ type Server struct {
 	zookeeper.Config
 	Access zookeeper.Access // must be set before the first session
 
+	revisions bool // set by Open: see [host.World].Watches
+
 	calls   sync.WaitGroup // calls in flight, including abandoned ones
 	removed atomic.Bool    // Clean was called, so the parent znode must not be recreated
 
@@ -99,18 +101,19 @@ func (s *Server) conn(at host.Place) (*conn, error) {
 	if s.conns == nil { // status requests may still arrive after Close
 		return nil, errors.New("the clients are closed")
 	}
-	c, err := s.connect(at, s.dialFor)
+	c, err := s.connect(at, s.dialFor, nil)
 	if err == nil {
 		s.conns[at.Name] = c
 	}
 	return c, err
 }
 
-// connect returns a client that connects to a node in the background.
-func (s *Server) connect(at host.Place, dial zk.Dialer) (*conn, error) {
+// connect returns a client that connects to a node in the background. notify, if not nil, gets its events.
+func (s *Server) connect(at host.Place, dial zk.Dialer, notify zk.EventCallback) (*conn, error) {
 	c := new(conn)
 	var err error
-	c.Conn, _, err = zk.Connect([]string{at.ClientAt(zookeeper.Port)}, s.Session, zk.WithHostProvider(&c.to), zk.WithLogger(discardLogger{}), zk.WithDialer(dial))
+	c.Conn, _, err = zk.Connect([]string{at.ClientAt(zookeeper.Port)}, s.Session, zk.WithHostProvider(&c.to), zk.WithLogger(discardLogger{}),
+		zk.WithDialer(dial), zk.WithEventCallback(notify))
 	if err != nil {
 		return nil, err
 	}
@@ -131,7 +134,8 @@ func (c *conn) close() {
 
 // Open implements [nines/adapters/server.Opener]. It waits until every node has granted a session, which
 // needs a leader. It returns nil because each session uses one node.
-func (s *Server) Open(ctx context.Context, all []host.Place, _ *host.World) (bench.Dialer, error) {
+func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (bench.Dialer, error) {
+	s.revisions = w != nil && w.Watches
 	for _, p := range all {
 		c, err := s.conn(p)
 		if err != nil {
@@ -152,7 +156,7 @@ func (s *Server) Dial(_ context.Context, at host.Place, keys string, _ uint64) (
 	if err != nil {
 		return nil, err
 	}
-	return &session{server: s, conn: c, parent: parentPath(keys)}, nil
+	return &session{server: s, conn: c, place: at, parent: parentPath(keys)}, nil
 }
 
 // Close implements [nines/adapters/server.Server].

@@ -24,7 +24,7 @@ func (s *Server) NewConn(_ context.Context, at host.Place, keys string) (reconne
 			failed <- failure
 		}
 		return c, err
-	})
+	}, nil)
 	if err != nil {
 		return nil, err
 	}

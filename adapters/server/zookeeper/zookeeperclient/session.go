@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"nines/adapters/host"
 	"nines/adapters/internal/stored"
 	"nines/adapters/server/zookeeper"
 	"nines/bench"
@@ -20,10 +21,18 @@ type session struct {
 	server *Server
 	conn   *conn
 	parent string // the parent znode of all keys
+
+	place   host.Place
+	watcher *watcher // nil until Watch is called
 }
 
 // Close implements [bench.Client]. The shared connection stays open.
-func (*session) Close() error { return nil }
+func (s *session) Close() error {
+	if s.watcher != nil {
+		s.watcher.conn.close()
+	}
+	return nil
+}
 
 // parentPath returns the parent znode for a key prefix.
 func parentPath(keys string) string {
@@ -70,7 +79,7 @@ func (s *session) perform(op *bench.Op) (r bench.Reply, err error) {
 	case bench.Read:
 		r, _, err = s.read(path, s.server.Reads == zookeeper.Synced)
 	case bench.Write:
-		err = s.write(path, stored.Value(op.Arg, op.Size))
+		r, err = s.write(path, stored.Value(op.Arg, op.Size))
 	case bench.CAS:
 		r, err = s.swap(path, op)
 	default:
@@ -114,14 +123,18 @@ func (s *session) create(path string, v []byte) error {
 
 // write sets the value of a znode or creates it. It retries after ErrNoNode and ErrNodeExists, which
 // have no effect.
-func (s *session) write(path string, v []byte) error {
+func (s *session) write(path string, v []byte) (r bench.Reply, err error) {
 	for {
 		const any = -1
-		if _, err := s.conn.Set(path, v, any); !errors.Is(err, zk.ErrNoNode) {
-			return err
+		stat, err := s.conn.Set(path, v, any)
+		if err == nil && s.server.revisions {
+			r.Value = uint64(stat.Mzxid)
 		}
-		if err := s.create(path, v); !errors.Is(err, zk.ErrNodeExists) {
-			return err
+		if !errors.Is(err, zk.ErrNoNode) {
+			return r, err
+		}
+		if err := s.create(path, v); !errors.Is(err, zk.ErrNodeExists) { // its response has no zxid
+			return r, err
 		}
 	}
 }

@@ -1,0 +1,108 @@
+package messaging
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"nines/bench"
+	"nines/internal/base/sleep"
+)
+
+const (
+	flushInterval = 100 * time.Millisecond
+	// retryInterval is how long a consumer or a watcher waits after an error.
+	retryInterval = 100 * time.Millisecond
+)
+
+// A group runs clients beside the load, and adds their samples to its history.
+type group struct {
+	// Set by start.
+	ctx      context.Context
+	cancel   context.CancelFunc
+	cluster  bench.Cluster
+	base     time.Time
+	sessions *atomic.Uint64
+	running  sync.WaitGroup
+
+	recording sync.Mutex
+	to        bench.Recorder
+
+	buffering sync.Mutex
+	samples   []bench.Sample
+	failure   error
+}
+
+func (g *group) start(ctx context.Context, cluster bench.Cluster, base time.Time, sessions *atomic.Uint64, to bench.Recorder) {
+	g.ctx, g.cancel = context.WithCancel(ctx)
+	g.cluster, g.base, g.sessions, g.to = cluster, base, sessions, to
+	g.running.Go(func() {
+		for sleep.For(g.ctx, flushInterval) {
+			g.flush()
+		}
+	})
+}
+
+// Stop ends the clients, and returns the error of a client or of the recorder, if one has failed. It may
+// be called again.
+func (g *group) Stop() error {
+	g.cancel()
+	g.running.Wait()
+	g.flush()
+	return g.err()
+}
+
+// Record implements [bench.Recorder].
+func (g *group) Record(batch []bench.Sample) error {
+	g.recording.Lock()
+	defer g.recording.Unlock()
+	return g.to.Record(batch)
+}
+
+func (g *group) add(s bench.Sample) {
+	g.buffering.Lock()
+	defer g.buffering.Unlock()
+	g.samples = append(g.samples, s)
+}
+
+func (g *group) flush() {
+	g.buffering.Lock()
+	batch := g.samples
+	g.samples = nil
+	g.buffering.Unlock()
+	if len(batch) > 0 {
+		g.fail(g.Record(batch))
+	}
+}
+
+func (g *group) fail(err error) {
+	g.buffering.Lock()
+	defer g.buffering.Unlock()
+	if g.failure == nil {
+		g.failure = err
+	}
+}
+
+func (g *group) err() error {
+	g.buffering.Lock()
+	defer g.buffering.Unlock()
+	return g.failure
+}
+
+// perform sends one operation through a new session with a node, and records it.
+func (g *group) perform(ctx context.Context, op *bench.Op, node int, class bench.Class) (r bench.Reply, err error) {
+	ctx, cancel := context.WithTimeout(ctx, markerTimeout)
+	defer cancel()
+	s := bench.Sample{Session: g.sessions.Add(1), Key: op.Key, Arg: op.Arg, Node: uint16(node), Kind: op.Kind, Class: class, Tries: 1}
+	s.Sent = time.Since(g.base)
+	session, err := g.cluster.Dial(ctx, g.cluster.Nodes()[node], s.Session)
+	if err == nil {
+		r, err = session.Do(ctx, op)
+		s.Result = r.Value
+		_ = session.Close() // the outcome is known
+	}
+	s.Due, s.Done, s.Outcome = s.Sent, time.Since(g.base), bench.OutcomeOf(err)
+	g.add(s)
+	return r, err
+}

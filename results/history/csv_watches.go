@@ -1,0 +1,76 @@
+package history
+
+import (
+	"strconv"
+
+	"nines/bench"
+	"nines/internal/base/recordvalues"
+	"nines/internal/base/table"
+)
+
+// A history of watches has the rows receive and watch, and two further columns for the revisions that
+// [bench.Watches] describes.
+
+// revisionOf returns the field of a sample that one of these columns holds, or nil.
+func revisionOf(s *bench.Sample, column int) *uint64 {
+	ofWatcher := s.Kind == bench.Receive || s.Kind == bench.Watch
+	switch {
+	case ofWatcher && column == colThrough:
+		return &s.Expect
+	case ofWatcher:
+		return &s.Arg
+	case s.Kind == bench.Write && s.Outcome == bench.OK && column == colRevision:
+		return &s.Result
+	}
+	return nil
+}
+
+func appendRevision(b []byte, s *bench.Sample, column int) []byte {
+	if revision := revisionOf(s, column); revision != nil && *revision != 0 {
+		return strconv.AppendUint(b, *revision, 10)
+	}
+	return b
+}
+
+// parseRevisions parses both columns.
+func (r *row) parseRevisions(s *bench.Sample) (ok bool) {
+	for _, column := range []int{colRevision, colThrough} {
+		field, cell := revisionOf(s, column), r.cells[column]
+		if field == nil || len(cell) == 0 || r.opts.Watches == "" {
+			continue
+		}
+		if *field, ok = parseUint(cell); !ok || *field >= zero {
+			return r.errorf(column, "%s is not a revision: want a number that increases with each write", table.Quote(cell))
+		}
+	}
+	return true
+}
+
+// parseWatcher parses a row of a watcher, whose key has been parsed.
+func (r *row) parseWatcher(s *bench.Sample) (ok bool) {
+	if err := r.setObject(bench.Watches); err != nil {
+		return r.errorf(colKind, "%v", err)
+	}
+	if _, numbered := parseUint(r.cells[colKey]); !numbered && s.Kind == bench.Watch {
+		return r.errorf(colKey, "%s is not a number of keys: want 10 for a watch of the keys 0 to 9", table.Quote(r.cells[colKey]))
+	}
+	if s.Done == bench.Never {
+		return r.errorf(colDone, "the cell is empty: want the time at which the watcher got this")
+	}
+	if s.Class = bench.Delivery; s.Kind == bench.Receive {
+		s.Result = r.value(r.cells[colResult])
+	}
+	return true
+}
+
+// watchesProblem says why the option Watches does not fit the history, or returns "".
+func (b *builder) watchesProblem() string {
+	const levels = "every-change (as etcd), latest-value (as ZooKeeper) or none"
+	switch level := recordvalues.WatchLevel(b.opts.Watches); {
+	case b.object != bench.Watches && level != "":
+		return "--watches applies only to a history of watches: remove it"
+	case b.object != bench.Watches, level == recordvalues.EveryChange, level == recordvalues.LatestValue, level == recordvalues.UncheckedWatches:
+		return ""
+	}
+	return "the history is of watches: pass --watches with what the system guarantees: " + levels
+}
