@@ -28,7 +28,7 @@ func zookeeperServer() System {
 			{Name: "tick", Default: "2s", About: "Base unit of ZooKeeper's timeouts (tickTime)"},
 			{Name: "sync-limit", Default: "5", About: "Ticks without contact after which a follower and the leader disconnect (syncLimit)"},
 			{Name: "session", Default: "10s", About: "Client session timeout"},
-			{Name: "reads", Default: zookeeper.Local, About: "Read mode: local (may be stale) or sync (the node first syncs with the leader)"},
+			{Name: "reads", Default: zookeeper.Local, About: "Read mode: local (may be stale) or sync (a follower first catches up with the leader). A synced read at the leader can still miss a write that a follower has just acknowledged"},
 			endpointsSetting, readOnlySetting,
 		},
 		Footprint: footprint.Cost{Record: 500},
@@ -81,6 +81,7 @@ func joinZooKeeper(e Existing) (server.Server, error) {
 		return nil, err
 	}
 	s := zookeeperclient.New(c)
+	s.ReadOnly = e.readOnly()
 	s.Access, err = zookeeper.ParseAccess(e.Getenv, e.TLS)
 	return s, err
 }

@@ -26,7 +26,7 @@ func (s *Server) Clean(ctx context.Context, at host.Place, keys string) (left []
 		err = errors.New("there is no connection")
 	}
 	if err == nil {
-		_, err = callWithContext(ctx, &s.calls, func() (struct{}, error) { return struct{}{}, remove(c.Conn, parent) })
+		_, err = callWithContext(ctx, &s.calls, func() (struct{}, error) { return struct{}{}, s.remove(c.Conn, parent) })
 	}
 	if err != nil {
 		return []string{parent}, fmt.Errorf("remove it through node %s: %w", at.Name, err)
@@ -36,7 +36,10 @@ func (s *Server) Clean(ctx context.Context, at host.Place, keys string) (left []
 
 // remove deletes a znode and its children. It tolerates concurrent deletions, for example by an
 // abandoned earlier attempt.
-func remove(c *zk.Conn, parent string) error {
+func (s *Server) remove(c *zk.Conn, parent string) error {
+	if err := s.catchUp(c, parent); err != nil { // a server that lags may not have the znode yet
+		return err
+	}
 	const anyVersion = -1
 	for {
 		names, _, err := c.Children(parent)

@@ -25,7 +25,8 @@ import (
 // an application. It implements [nines/adapters/server.Server].
 type Server struct {
 	zookeeper.Config
-	Access zookeeper.Access // must be set before the first session
+	Access   zookeeper.Access // must be set before the first session
+	ReadOnly bool             // send no transaction of its own
 
 	revisions bool // set by Open: see [host.World].Watches
 

@@ -17,6 +17,7 @@ import (
 	"nines/adapters/server/zookeeper"
 	"nines/adapters/server/zookeeper/zookeeperclient"
 	"nines/bench"
+	"nines/internal/load/readback"
 	"nines/internal/test/golden"
 	"nines/internal/test/nodetest"
 	"nines/internal/test/testenv"
@@ -61,6 +62,7 @@ func TestCluster(t *testing.T) {
 	}
 	c := started.(*server.Cluster)
 	t.Run("existing", func(t *testing.T) { testExistingCluster(t, site, c) })
+	t.Run("final reads", func(t *testing.T) { testFinalReads(t, c) })
 	t.Run("failover", func(t *testing.T) { testFailover(t, c) })
 	if err := c.Close(); err != nil {
 		t.Error(err)
@@ -71,10 +73,43 @@ func TestCluster(t *testing.T) {
 	}
 }
 
+// withBarrierAtLeader precedes each read and comparison at the leader with a write to another key. A sync makes a
+// follower's reads fresh, but the leader may not have applied a write that a follower has acknowledged.
+func withBarrierAtLeader(t *testing.T, c *server.Cluster, ask livetest.Sender) livetest.Sender {
+	var barriers uint64
+	return func(node string, op bench.Op) (bench.Reply, error) {
+		if leader, _ := livetest.Leader(t, c, c.Nodes()); node == leader && op.Kind != bench.Write {
+			barriers++
+			if _, err := ask(node, bench.Op{Kind: bench.Write, Key: 9, Arg: barriers}); err != nil {
+				return bench.Reply{}, err
+			}
+		}
+		return ask(node, op)
+	}
+}
+
+// testFinalReads checks that a final read through any node finds a write that another node has just acknowledged.
+// An ordinary read misses it only now and then, so there are many rounds.
+func testFinalReads(t *testing.T, c *server.Cluster) {
+	write := livetest.Definite(t, livetest.Once(t, c))
+	read := livetest.Definite(t, livetest.Once(t, readback.DialFunc(c.DialLeader)))
+	nodes := c.Nodes()
+	for round := range 300 {
+		writer, reader := nodes[round%len(nodes)], nodes[(round+1)%len(nodes)]
+		value := uint64(round + 1)
+		if _, err := write(writer, bench.Op{Kind: bench.Write, Key: 10, Arg: value}); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := read(reader, bench.Op{Kind: bench.Read, Key: 10}); got.Value != value || err != nil {
+			t.Fatalf("a final read through %s after a write through %s: got %d, %v; want %d", reader, writer, got.Value, err, value)
+		}
+	}
+}
+
 // testFailover checks that registers behave as the checkers expect through every node. After a crash of the
 // leader another is elected, and the old one returns with all writes.
 func testFailover(t *testing.T, c *server.Cluster) {
-	ask := livetest.Definite(t, livetest.Once(t, c))
+	ask := withBarrierAtLeader(t, c, livetest.Definite(t, livetest.Once(t, c)))
 	nodetest.Registers(t, c.Nodes(), ask)
 	old, term := livetest.Leader(t, c, c.Nodes())
 	if _, err := livetest.Once(t, c)(old, bench.Op{Kind: bench.Transact}); !errors.Is(err, bench.ErrRejected) {

@@ -62,14 +62,15 @@ func testExistingCluster(t *testing.T, places host.Site, theirs *server.Cluster)
 		t.Fatal(err)
 	}
 	livetest.AwaitSameLeader(t, joined.(bench.Inspector), theirs, site.Names())
-	nodetest.Registers(t, site.Names(), livetest.Definite(t, livetest.Once(t, joined)))
+	nodetest.Registers(t, site.Names(), withBarrierAtLeader(t, theirs, livetest.Definite(t, livetest.Once(t, joined))))
 	if !strings.Contains(dump(t, c, "/"), "/nines-test/") {
 		t.Error("no key was written, so the cleanup check would prove nothing")
 	}
 	if err := joined.Close(); err != nil {
 		t.Error(err)
 	}
-	if _, err := c.Sync("/"); err != nil {
+	// Unlike a sync, a transaction is ordered after the cleanup even at the leader. This one changes nothing.
+	if _, err := c.Multi(&zk.CheckVersionRequest{Path: "/", Version: -1}); err != nil {
 		t.Fatal(err)
 	}
 	if after := dump(t, c, "/"); after != before {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/go-zookeeper/zk"
 
@@ -24,6 +25,9 @@ type session struct {
 
 	place   host.Place
 	watcher *watcher // nil until Watch is called
+
+	final    bool // it performs final reads
+	caughtUp atomic.Bool
 }
 
 // Close implements [bench.Client]. The shared connection stays open.
@@ -77,6 +81,9 @@ func (s *session) perform(op *bench.Op) (r bench.Reply, err error) {
 	path := keyPath(s.parent, op.Key)
 	switch op.Kind {
 	case bench.Read:
+		if s.final {
+			return s.finalRead(path)
+		}
 		r, _, err = s.read(path, s.server.Reads == zookeeper.Synced)
 	case bench.Write:
 		r, err = s.write(path, stored.Value(op.Arg, op.Size))
@@ -140,6 +147,7 @@ func (s *session) write(path string, v []byte) (r bench.Reply, err error) {
 }
 
 // swap writes only if the znode still has the version that was read. After a conflict it reads again.
+// A comparison that fails is only a read, which the checkers allow to be stale.
 func (s *session) swap(path string, op *bench.Op) (bench.Reply, error) {
 	for {
 		found, version, err := s.read(path, true)
