@@ -4,10 +4,10 @@ import (
 	"errors"
 	"math"
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/access"
 )
 
 // Retry configures retries. By default, only reads and operations that definitely had no effect are retried. A write
@@ -76,17 +76,7 @@ func (r *Retry) allows(op *bench.Op, err error) bool {
 	case op.Kind == bench.Read, bench.OutcomeOf(err) == bench.Rejected, r.AllWrites:
 		return true
 	}
-	return r.AddsWork() && !writes(op) // a transaction that may have run can only be repeated under a new ID
-}
-
-// writes reports whether op can change any data.
-func writes(op *bench.Op) bool {
-	if op.Txn == nil {
-		return op.Kind != bench.Read
-	}
-	return slices.ContainsFunc(op.Txn.Micros, func(m bench.Micro) bool {
-		return m.Kind != bench.Read && m.Kind != bench.List && m.Kind != bench.Scan
-	})
+	return r.AddsWork() && !access.Writes(op) // a transaction that may have run can only be repeated under a new ID
 }
 
 // pause returns the backoff before retry n, counted from 1. It is uniform up to a bound that doubles

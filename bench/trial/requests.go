@@ -7,6 +7,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/access"
 	"nines/internal/base/faultkind"
 	"nines/internal/measurement/trialkind"
 )
@@ -84,7 +85,7 @@ func (x *extraRequests) add(b *requestBatch) (end func() int) {
 func (x *extraRequests) note(op *bench.Op) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if op.Txn == nil && writes(op) && !x.isWritten[op.Key] {
+	if op.Txn == nil && access.Writes(op) && !x.isWritten[op.Key] {
 		x.isWritten[op.Key] = true
 		x.written = append(x.written, op.Key)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/access"
 	"nines/internal/measurement/trialkind"
 )
 
@@ -123,20 +124,11 @@ func (s *steering) apply(load *bench.Config, probed int) {
 
 // sent records an operation. The caller holds s.mu.
 func (s *steering) sent(op *bench.Op, node int) {
-	if n := &s.nodes[node]; writes(op) {
+	if n := &s.nodes[node]; access.Writes(op) {
 		n.failing, n.lastWrite = n.lastWrite != 0, op.Arg
 	} else {
 		n.reads++
 	}
-}
-
-func writes(op *bench.Op) bool {
-	if op.Txn == nil {
-		return op.Kind != bench.Read
-	}
-	return slices.ContainsFunc(op.Txn.Micros, func(m bench.Micro) bool {
-		return m.Kind != bench.Read && m.Kind != bench.List && m.Kind != bench.Scan
-	})
 }
 
 // A steeredSource reports acknowledged writes. If it is the probes of a node that gets only reads, it
@@ -170,7 +162,7 @@ func (p steeredSource) Observe(op *bench.Op, reply bench.Reply) {
 	if o, ok := p.source.(bench.Observer); ok {
 		o.Observe(op, reply)
 	}
-	if !writes(op) {
+	if !access.Writes(op) {
 		return
 	}
 	s := p.steering
@@ -202,7 +194,7 @@ type steeredPicker struct {
 
 // Pick implements [bench.Picker].
 func (p steeredPicker) Pick(op *bench.Op) int {
-	s, node, write := p.steering, p.picker.Pick(op), writes(op)
+	s, node, write := p.steering, p.picker.Pick(op), access.Writes(op)
 	if s.finder != nil {
 		node = s.finder.Server(write, node)
 	}
@@ -220,7 +212,7 @@ func (s *steering) send(op *bench.Op, node int) int {
 	if s.extra != nil {
 		s.extra.note(op)
 	}
-	write := writes(op)
+	write := access.Writes(op)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for tries := len(s.nodes); write && tries > 0 && s.nodes[node].readsOnly > 0; tries-- {

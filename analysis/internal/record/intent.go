@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/bench"
+	"nines/internal/base/access"
 )
 
 // An Intent is what a request tried to do, whatever its outcome.
@@ -23,9 +24,8 @@ func (t *Trial) Intents() Intents {
 		if txn == nil {
 			continue
 		}
-		writes := func(m bench.Micro) bool { return m.Kind != bench.Read && m.Kind != bench.List && m.Kind != bench.Scan }
 		otherKey := func(m bench.Micro) bool { return m.Key != txn.Micros[0].Key }
-		all[t.Txns[i].ID] = Intent{Writes: slices.ContainsFunc(txn.Micros, writes), SeveralKeys: slices.ContainsFunc(txn.Micros, otherKey)}
+		all[t.Txns[i].ID] = Intent{Writes: access.TxnWrites(txn), SeveralKeys: slices.ContainsFunc(txn.Micros, otherKey)}
 	}
 	return all
 }
@@ -33,7 +33,7 @@ func (t *Trial) Intents() Intents {
 // Of returns the intent of a request. A transaction without a record is taken for a write.
 func (all Intents) Of(s *bench.Sample) Intent {
 	if s.Kind != bench.Transact {
-		return Intent{Writes: s.Kind != bench.Read}
+		return Intent{Writes: access.KindWrites(s.Kind)}
 	}
 	if intent, ok := all[s.Arg]; ok {
 		return intent
