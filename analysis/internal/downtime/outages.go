@@ -53,23 +53,14 @@ func (t *trial) usualLatency(all record.Ops) time.Duration {
 			group = append(group, s.Service())
 		}
 		if len(group) == groupSize {
-			lowest = min(lowest, medianOf(group))
+			lowest = min(lowest, outage.Median(group))
 			group = group[:0]
 		}
 	}
 	if lowest == bench.Never {
-		return medianOf(group)
+		return outage.Median(group)
 	}
 	return lowest
-}
-
-// medianOf sorts some durations, and returns the lower of the middle ones, or 0 if there are none.
-func medianOf(all []time.Duration) time.Duration {
-	if len(all) == 0 {
-		return 0
-	}
-	slices.Sort(all)
-	return all[(len(all)-1)/2]
 }
 
 // replay passes a stream through a meter, up to the end of the measured period.

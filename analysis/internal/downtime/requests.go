@@ -162,7 +162,7 @@ func (st *requestStream) latencyAround(o outage.Outage) (longest time.Duration) 
 				latencies = append(latencies, r.latency())
 			}
 		}
-		longest = max(longest, medianOf(latencies))
+		longest = max(longest, outage.Median(latencies))
 	}
 	return longest
 }

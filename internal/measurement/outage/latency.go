@@ -16,7 +16,7 @@ func (r *recent) add(d time.Duration) {
 	r.n++
 }
 
-func (r *recent) median() time.Duration { return median(r.ring[:min(r.n, len(r.ring))]) }
+func (r *recent) median() time.Duration { return Median(r.ring[:min(r.n, len(r.ring))]) }
 
 func (r *recent) longest() time.Duration { return slices.Max(r.ring[:]) }
 
@@ -58,7 +58,7 @@ func (m *Meter) hopeless() time.Duration {
 // pause is concerned. The first requests are also slow if the stream begins in an outage, which must not excuse
 // that outage.
 func (m *Meter) untilResponses(p pause) time.Duration {
-	first := median(m.latencies.first)
+	first := Median(m.latencies.first)
 	switch {
 	case p.initial:
 		return m.latencies.settled
@@ -68,8 +68,8 @@ func (m *Meter) untilResponses(p pause) time.Duration {
 	return first
 }
 
-// median returns the middle value, the lower of the two middle values, or 0 if there is none.
-func median(values []time.Duration) time.Duration {
+// Median returns the middle value, the lower of the two middle values, or 0 if there is none.
+func Median(values []time.Duration) time.Duration {
 	if len(values) == 0 {
 		return 0
 	}

@@ -50,9 +50,9 @@ func (s *stretches) ordinary(few int) time.Duration {
 	case !s.enough():
 		return s.ordinaryWithoutStretches()
 	case len(s.longest) < few:
-		return min(median(s.longest), 2*slices.Min(s.longest))
+		return min(Median(s.longest), 2*slices.Min(s.longest))
 	}
-	return median(s.longest)
+	return Median(s.longest)
 }
 
 // ordinaryWithoutStretches returns the longest pause apart from the longest tenth, and at least three.

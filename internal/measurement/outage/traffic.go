@@ -112,11 +112,11 @@ func (s *sendPauses) addBetween(previous, next Probe) {
 func (s *sendPauses) spacing() time.Duration {
 	switch {
 	case !s.enough() || len(s.longest) >= fewStretches:
-		return cmp.Or(s.ordinary(fewStretches), median(s.first))
+		return cmp.Or(s.ordinary(fewStretches), Median(s.first))
 	case len(s.served) == 0:
 		return slices.Min(s.longest)
 	}
-	return min(slices.Min(s.served), median(s.longest)) // the only stretch with a success may also have a hang
+	return min(slices.Min(s.served), Median(s.longest)) // the only stretch with a success may also have a hang
 }
 
 // withPauses returns the requests, and adds their pauses to blind. If the log omits failures, a failed request
