@@ -38,14 +38,27 @@ type requestStream struct {
 	closed     bool          // the sessions of a closed loop send nothing while they wait
 }
 
-// workloadStream returns the requests that were sent, apart from those that failed because their node was down.
-func (t *trial) workloadStream() *requestStream {
-	st := &requestStream{
-		requests: make([]request, 0, t.Workload.Len()),
-		usual:    t.usualLatency(t.Workload),
-		closed:   t.Facts.Arrivals == record.ClosedLoop,
+// maxLatencyFor returns the latency above which a request had to wait.
+func maxLatencyFor(usual time.Duration) time.Duration { return usual + outage.ShortSilence }
+
+// servedAll reports whether every request that was sent succeeded within some time. None is then [request.unserved].
+func (t *trial) servedAll(within time.Duration) bool {
+	for s := range t.Workload.All {
+		if s.Sent != bench.Never && (s.Outcome != bench.OK || s.Done-s.Sent+s.Queued > within) {
+			return false
+		}
 	}
-	st.maxLatency = st.usual + outage.ShortSilence
+	return true
+}
+
+// workloadStream returns the requests that were sent, apart from those that failed because their node was down.
+func (t *trial) workloadStream(usual time.Duration) *requestStream {
+	st := &requestStream{
+		requests:   make([]request, 0, t.Workload.Len()),
+		usual:      usual,
+		maxLatency: maxLatencyFor(usual),
+		closed:     t.Facts.Arrivals == record.ClosedLoop,
+	}
 	intents := t.Intents()
 	nodes := t.probedNodes()
 	interrupted := t.episodesThatInterrupt()

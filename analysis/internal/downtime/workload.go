@@ -19,7 +19,12 @@ func (t *trial) addWorkload(p *Probes) {
 	if !hasBoth {
 		return
 	}
-	all := t.workloadStream()
+	usual := t.usualLatency(t.Workload)
+	// An outage of the workload needs a request that was not served, and only an outage of the probes can be marked.
+	if !hasOutage(p.reads) && !hasOutage(p.writes) && t.servedAll(maxLatencyFor(usual)) {
+		return
+	}
+	all := t.workloadStream(usual)
 	reads := all.only(func(r *request) bool { return !r.write })
 	writes := all.only(func(r *request) bool { return r.write })
 	// A workload with one kind of request says nothing about the other kind, which the probes may show to work.
@@ -39,6 +44,10 @@ func (t *trial) addWorkload(p *Probes) {
 		}
 	}
 	addToShards(p.cluster, full)
+}
+
+func hasOutage(shards []outages) bool {
+	return slices.ContainsFunc(shards, func(s outages) bool { return len(s.gaps.List) > 0 })
 }
 
 // A workloadOutage is a period in which no request of a stream succeeded.
