@@ -39,10 +39,14 @@ func TestSummarySaysWhatOutlastedTheFault(t *testing.T) {
 		{"down to the end", 4, func(e *analysis.Episode) {
 			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: 6000, Censored: true}
 		}, stillDown + storm},
-		{"down again after a first outage", 4, func(e *analysis.Episode) {
+		{"down to the end, which an election could explain", 4, func(e *analysis.Episode) {
+			neverRecovers(e)
+			e.Outcome = analysis.Outcome{Ending: analysis.UntilHealed, After: 6000, Censored: true}
+		}, stillDown + storm},
+		{"recovered, with a short outage at the end", 4, func(e *analysis.Episode) {
 			neverRecovers(e)
 			e.Outcome.Ending, e.OutWrites.Censored = analysis.Recovered, true
-		}, stillDown + storm},
+		}, "Stayed overloaded"},
 		{"back late, without retries", 1, func(e *analysis.Episode) {
 			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: 5000}
 		}, "the last outage ended 5 s after throttle(leader, 0.1) was healed. Attempts did not outnumber requests."},

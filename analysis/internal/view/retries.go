@@ -44,14 +44,14 @@ func AttemptsAfterHealing(t *analysis.Summary, e *analysis.Episode) float64 {
 // come back. after is the time from healing to the end of the last outage.
 func StayedDown(t *analysis.Summary, e *analysis.Episode) (after metric.Sample, ok bool) {
 	o := e.Outcome
-	downAtEnd := e.Out.Censored || e.OutReads.Censored || e.OutWrites.Censored
-	switch {
-	case downAtEnd && StayedOverloaded(t, e): // the outcome may describe an earlier outage
-		return metric.Observed(e.Until-e.HealFrom, true), true
-	case o.Ending == analysis.BeyondHealing:
+	downAtEnd := o.Censored && o.After > 0
+	switch o.Ending {
+	case analysis.BeyondHealing:
 		ok = true
-	case o.Ending == analysis.OnHealing, o.Ending == analysis.Livelock:
-		ok = o.Censored && o.After > 0
+	case analysis.OnHealing, analysis.Livelock:
+		ok = downAtEnd
+	case analysis.UntilHealed: // the episode ended so soon that an election may explain it
+		ok = downAtEnd && StayedOverloaded(t, e)
 	}
 	if !ok {
 		return metric.None(), false
