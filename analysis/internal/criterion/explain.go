@@ -115,6 +115,8 @@ func howToDetectShorter(samples []sample) string {
 			return "raise the bound or the probe rate, or pass a lower --least to nines watch"
 		case kind.OutagesFromWorkload():
 			return "raise the bound or the request rate, or pass a lower --deadline to nines analyze"
+		case s.floorIsLatency():
+			return "raise the bound, or lower load.deadline so that such a pause counts"
 		}
 	}
 	return "raise the bound or the probe rate"

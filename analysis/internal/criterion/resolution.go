@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
+	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/bench"
 	"nines/internal/measurement/outage"
 	"nines/internal/measurement/shard"
 	"nines/internal/measurement/trialkind"
@@ -34,6 +37,14 @@ func lowestBound(floor float64, f *results.Facts) float64 {
 func toMicroseconds(ms float64) float64 { return math.Round(1000*ms) / 1000 }
 
 func (s *sample) lowestBound() float64 { return lowestBound(s.Floor, &s.trial.Facts) }
+
+// floorIsLatency reports whether the sample's floor is a pause that the probes saw, and that was too short to count.
+func (s *sample) floorIsLatency() bool {
+	t := s.trial
+	streams := []*analysis.Outages{&t.Gaps, metric.OutagesOfKind(t, bench.Read), metric.OutagesOfKind(t, bench.Write)}
+	wasSeen := slices.ContainsFunc(streams, func(o *analysis.Outages) bool { return float64(o.NoiseFloor) == s.Floor })
+	return wasSeen && 0 < s.Floor && s.Floor < milliseconds(min(outage.ShortSilence, t.Facts.Deadline))
+}
 
 // checkResolution returns an error for a watch if the bound is shorter than the outages that the watch
 // can detect.

@@ -33,7 +33,8 @@ type Outages struct {
 	Floor number.MS `json:"floor_ms,omitempty"`
 
 	// Uncounted are the gaps that are not outages, but may hide one. An entry with the reason "ordinary" stands for
-	// all pauses below Floor in its period, and its Upper is their total. NoiseFloor is the longest such pause.
+	// all pauses below Floor in its period, and its Upper is their total. NoiseFloor is the longest such pause, or the
+	// longest silence above Threshold that was short enough to count as latency.
 	Uncounted  []Outage  `json:"uncounted,omitempty"`
 	NoiseFloor number.MS `json:"noise_floor_ms,omitempty"`
 }

@@ -74,6 +74,9 @@ func (t *trial) replay(st *probeStream, rule outage.Rule, blind *outage.BlindSpo
 	}
 	out := outages{stream: st, found: found, gaps: st.summarize(found, rule.Shortest()), gapSlack: rule.Shortest() + rule.Step}
 	t.addOrdinaryPauses(&out.gaps, st, found, meter.Floor())
+	if excused := number.Millis(meter.LongestExcused()); excused > out.gaps.Threshold { // Threshold alone is no bound then
+		out.gaps.NoiseFloor = max(out.gaps.NoiseFloor, excused)
+	}
 	if len(t.Spans) > 0 {
 		out.gapSlack += st.latencySpread(t.HealthyUntil())
 	}

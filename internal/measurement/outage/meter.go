@@ -51,6 +51,7 @@ type Meter struct {
 	undecided    []Gap         // the pauses that the last call of Take could not judge
 	taken        time.Duration // the end of the last incident that Take returned
 	floor        time.Duration
+	excused      time.Duration
 	end          time.Duration
 	ended        bool
 }
@@ -202,6 +203,10 @@ func (m *Meter) date(v *view) {
 
 // Floor returns the highest length that a gap had to exceed, given the ordinary pause.
 func (m *Meter) Floor() time.Duration { return m.floor }
+
+// LongestExcused returns the longest silence of the measured period that was taken for latency, because it was
+// shorter than MinSilence. The service may have been down for that long.
+func (m *Meter) LongestExcused() time.Duration { return m.excused }
 
 // End ends the measured period. Later outcomes are ignored, and [Meter.Take] returns all remaining gaps.
 func (m *Meter) End(at time.Duration) {

@@ -175,6 +175,9 @@ func (m *Meter) longEnough(p pause, length time.Duration) bool {
 func (m *Meter) judge(p pause) (gaps []Gap) {
 	minSilence := m.minSilence(p)
 	if p.Length() < minSilence {
+		if !p.initial && p.To > 0 { // the wait for the first response is no pause of the service
+			m.excused = max(m.excused, p.Length())
+		}
 		return nil
 	}
 	if p.initial && p.bySendTime {

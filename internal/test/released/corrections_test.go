@@ -1,6 +1,7 @@
 package released
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -18,7 +19,16 @@ func corrections() []correction {
 		func(c change) bool { return strings.Contains(c.metric, "slo_outage") || c.metric == "out_slo_ms" },
 		// A leader that was elected again counted as a new one.
 		func(c change) bool { return c.metric == "detect_ms" },
+		// A bound on downtime passed although the probes had seen a longer pause, which counted as latency.
+		func(c change) bool {
+			return c.isBelowShortSilence() && c.was == string(pass) && c.is == string(inconclusive)
+		},
 	}
+}
+
+// isBelowShortSilence reports whether a bound limits the length of outages to less than 100 ms.
+func (b bound) isBelowShortSilence() bool {
+	return regexp.MustCompile(`^(gap|out|\w*downtime)\w* .*<= \d?\d\.\d+ms$`).MatchString(b.metric + " " + b.text)
 }
 
 func withoutCorrected(changes []change, corrected []correction) []change {
