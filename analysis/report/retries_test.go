@@ -69,6 +69,43 @@ func TestSummarySaysWhatOutlastedTheFault(t *testing.T) {
 	}
 }
 
+// An earlier fault that is still active explains an outage, until it is healed too.
+func TestStayedDownCountsFromTheLastHealing(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		healed   analysis.MS // the earlier fault
+		after    analysis.MS
+		censored bool
+		want     string
+	}{
+		{"never healed", 0, 6000, true, ""},
+		{"healed at the end", 10_000, 6000, true, ""},
+		{"back soon after it", 8000, 4200, false, ""},
+		{"down to the end", 8000, 6000, true, "still down 2 s after isolate(n2) was healed"},
+		{"back long after it", 4500, 5500, false, "ended 5 s after isolate(n2) was healed"},
+		{"healed first", 3000, 6000, true, "still down 6 s after throttle(leader, 0.1) was healed"},
+	} {
+		s := throttled(4, func(e *analysis.Episode) {
+			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: c.after, Censored: c.censored}
+			if c.censored {
+				neverRecovers(e)
+			}
+		})
+		earlier := s.Episodes[0]
+		earlier.Fault, earlier.Start, earlier.HealFrom, earlier.Until = "isolate(n2)", 1000, c.healed, 2000
+		earlier.Outcome = analysis.Outcome{Ending: analysis.Unharmed}
+		s.Episodes = []analysis.Episode{earlier, s.Episodes[0]}
+		var out strings.Builder
+		if err := Ending(&out, []analysis.Summary{s}, View{}); err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(strings.Fields(out.String()), " ")
+		if strings.Contains(got, "Stayed ") != (c.want != "") || !strings.Contains(got, c.want) {
+			t.Errorf("%s: want %q in:\n%s", c.name, c.want, &out)
+		}
+	}
+}
+
 func TestRetrySweepHasATableAndAChart(t *testing.T) {
 	var all []analysis.Summary
 	for i, tries := range []uint32{1, 4} {

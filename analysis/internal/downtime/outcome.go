@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
@@ -116,6 +117,14 @@ const (
 	intermittentOutages = 3               // outages that count as "on and off"
 )
 
+// RecoveryTime returns for how long after healing an election explains an outage.
+func RecoveryTime(electionTimeout time.Duration) number.MS {
+	if electionTimeout == 0 {
+		return defaultRecoveryTime
+	}
+	return recoveryTimeouts * number.Millis(electionTimeout)
+}
+
 // outcome classifies how the service came through a fault.
 func (t *trial) outcome(f record.Span, p Probes) Outcome {
 	out := Outcome{After: number.NaN(), Timeouts: number.NaN()}
@@ -137,10 +146,7 @@ func (t *trial) outcome(f record.Span, p Probes) Outcome {
 		back, out.Censored = o.Start+o.Length, o.Censored
 	}
 	election := number.Millis(t.Facts.Election)
-	soon := recoveryTimeouts * election
-	if election == 0 {
-		soon = defaultRecoveryTime
-	}
+	soon := RecoveryTime(t.Facts.Election)
 	// An election after healing may be cut short by the end of the episode, but a longer outage undoes an earlier recovery.
 	relapsed := out.Censored && parts[len(parts)-1].Length > soon
 	switch end := last.Start + last.Length; {

@@ -29,20 +29,25 @@ const (
 )
 
 func aftereffectOf(t *analysis.Summary, e *analysis.Episode) (a aftereffect, ok bool) {
+	last, healed := view.LastHealed(t, e)
+	if !healed {
+		return a, false
+	}
 	after, down := view.StayedDown(t, e)
+	overloadedFor, overloaded := view.StayedOverloaded(t, e)
 	a = aftereffect{label: stayedDownLabel, trial: t, lasted: analysis.MS(after.Estimate)}
-	switch fault := faultstages.Name(e.Fault); {
+	switch fault := faultstages.Name(last.Fault); {
 	case down && after.Censored:
 		a.text = fmt.Sprintf("the service was still down %s after %s was healed, when %s.", millis(a.lasted), fault, endOfEpisode(t, e))
-	case view.StayedOverloaded(t, e): // the end of an outage would read as a recovery
-		a.label, a.lasted = overloadedLabel, e.HealBack
+	case overloaded: // the end of an outage would read as a recovery
+		a.label, a.lasted = overloadedLabel, overloadedFor
 		a.text = fmt.Sprintf("goodput had not recovered %s after %s was healed, shortly before %s.", millis(a.lasted), fault, endOfEpisode(t, e))
 	case down:
 		a.text = fmt.Sprintf("the last outage ended %s after %s was healed.", millis(a.lasted), fault)
 	default:
 		return a, false
 	}
-	a.text += describeAttempts(t, view.AttemptsPerRequest(t, e.HealFrom, e.HealFrom+a.lasted))
+	a.text += describeAttempts(t, view.AttemptsPerRequest(t, last.HealFrom, last.HealFrom+a.lasted))
 	return a, true
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/results"
 )
@@ -40,29 +41,59 @@ func AttemptsAfterHealing(t *analysis.Summary, e *analysis.Episode) float64 {
 	return AttemptsPerRequest(t, e.HealFrom, e.Until)
 }
 
-// StayedDown reports whether the service was down for longer after healing than an election explains, or was not seen to
-// come back. after is the time from healing to the end of the last outage.
+// LastHealed returns the fault that was healed last, among that of an episode and those that overlap it. What happens
+// until then has not outlasted its cause. ok is false if some fault was active until the end of the episode.
+func LastHealed(t *analysis.Summary, e *analysis.Episode) (last *analysis.Episode, ok bool) {
+	last = e
+	for i := range t.Episodes {
+		other := &t.Episodes[i]
+		if other.NA != "" || other.Start > e.Start { // a later fault ends the episode
+			continue
+		}
+		if neverHealed := other.HealFrom < other.Start; neverHealed {
+			return nil, false
+		}
+		if other.HealFrom > last.HealFrom {
+			last = other
+		}
+	}
+	return last, last.HealFrom < e.Until
+}
+
+// StayedDown reports whether the service was down for longer after the last healing than an election explains, or was
+// not seen to come back. after is the time from that healing to the end of the last outage.
 func StayedDown(t *analysis.Summary, e *analysis.Episode) (after metric.Sample, ok bool) {
+	last, healed := LastHealed(t, e)
+	if !healed {
+		return metric.None(), false
+	}
 	o := e.Outcome
-	downAtEnd := o.Censored && o.After > 0
+	lasted := o.After - (last.HealFrom - e.HealFrom)
+	downAtEnd := o.Censored && lasted > 0
 	switch o.Ending {
 	case analysis.BeyondHealing:
-		ok = true
+		ok = downAtEnd || lasted > downtime.RecoveryTime(t.Facts.Election)
 	case analysis.OnHealing, analysis.Livelock:
 		ok = downAtEnd
 	case analysis.UntilHealed: // the episode ended so soon that an election may explain it
-		ok = downAtEnd && StayedOverloaded(t, e)
+		_, overloaded := StayedOverloaded(t, e)
+		ok = downAtEnd && overloaded
 	}
 	if !ok {
 		return metric.None(), false
 	}
-	return metric.Observed(o.After, o.Censored), true
+	return metric.Observed(lasted, o.Censored), true
 }
 
 // StayedOverloaded reports whether goodput had not recovered at the end of an episode, while attempts outnumbered
-// requests. Some requests may have succeeded all along.
-func StayedOverloaded(t *analysis.Summary, e *analysis.Episode) bool {
-	return e.Censored && e.HealBack > 0 && AttemptsAfterHealing(t, e) > 1
+// requests. Some requests may have succeeded all along. after is how long after the last healing that was.
+func StayedOverloaded(t *analysis.Summary, e *analysis.Episode) (after analysis.MS, ok bool) {
+	last, healed := LastHealed(t, e)
+	if !healed {
+		return 0, false
+	}
+	after = e.HealBack - (last.HealFrom - e.HealFrom)
+	return after, e.Censored && after > 0 && AttemptsPerRequest(t, last.HealFrom, e.Until) > 1
 }
 
 // A RetrySweep has the trials of one system whose clients time out, at several loads or lengths of one fault.

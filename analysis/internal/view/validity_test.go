@@ -30,7 +30,7 @@ func TestValidityIsPerValue(t *testing.T) {
 		{"warned, short outage", 40, true, Valid, []Kind{CheckWarned}, true},
 	} {
 		all := late(trials("a", c.downtime), c.pass)
-		v := downtime(all)
+		v := downtimeOf(all)
 		var kinds []Kind
 		affects := false
 		for _, f := range Of(all).Findings([]Value{v}) {

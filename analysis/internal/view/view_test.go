@@ -25,25 +25,25 @@ func trials(system string, downtimes ...float64) (all []analysis.Summary) {
 	return all
 }
 
-func downtime(all []analysis.Summary) Value {
+func downtimeOf(all []analysis.Summary) Value {
 	r := Of(all)
 	return r.Systems[0].Under(r.Faults[0]).Value(metric.WriteDowntime.Metric())
 }
 
 func TestValue(t *testing.T) {
-	if v := downtime(trials("a", 3, 1, 2)); v.Estimate != 2 || v.N != 3 || v.HasInterval() || v.Max().Estimate != 3 {
+	if v := downtimeOf(trials("a", 3, 1, 2)); v.Estimate != 2 || v.N != 3 || v.HasInterval() || v.Max().Estimate != 3 {
 		t.Errorf("three samples: %+v", v)
 	}
 	all := trials("a", 1, 2, 3, 4, 5, 6)
-	if v := downtime(all); v.Estimate != 3.5 || v.Lo != 1 || v.Hi != 6 || v.Quantile(0.9).Missing != metric.TooFewSamples {
+	if v := downtimeOf(all); v.Estimate != 3.5 || v.Lo != 1 || v.Hi != 6 || v.Quantile(0.9).Missing != metric.TooFewSamples {
 		t.Errorf("six samples: %+v", v)
 	}
 	all[5].Episodes[0].OutWrites.Censored = true
-	if v := downtime(all); v.Censored || !math.IsInf(v.Hi, 1) {
+	if v := downtimeOf(all); v.Censored || !math.IsInf(v.Hi, 1) {
 		t.Errorf("the longest had not ended: %+v", v)
 	}
 	all[0].Episodes[0].OutWrites.Censored = true
-	if v := downtime(all); !v.Censored {
+	if v := downtimeOf(all); !v.Censored {
 		t.Errorf("the shortest had not ended: %+v", v)
 	}
 }
@@ -51,10 +51,10 @@ func TestValue(t *testing.T) {
 func TestInvalidSamples(t *testing.T) {
 	all := trials("a", 100, 200, 90)
 	all[2].Valid, all[2].Gates = false, []analysis.Gate{{Name: analysis.GateLag}}
-	if v := downtime(all); v.Estimate != 150 || v.Excluded != 1 || v.Validity.Status != Valid || len(v.Validity.Reasons) != 1 {
+	if v := downtimeOf(all); v.Estimate != 150 || v.Excluded != 1 || v.Validity.Status != Valid || len(v.Validity.Reasons) != 1 {
 		t.Errorf("one invalid trial: %+v", v)
 	}
-	if v := downtime(all[2:]); v.Estimate != 90 || v.Validity.Status != Invalid {
+	if v := downtimeOf(all[2:]); v.Estimate != 90 || v.Validity.Status != Invalid {
 		t.Errorf("only an invalid trial: %+v", v)
 	}
 	all[0].Writes, all[1].Writes = &analysis.Writes{Acknowledged: 100}, &analysis.Writes{Acknowledged: 100, Lost: 7}
@@ -67,10 +67,10 @@ func TestInvalidSamples(t *testing.T) {
 func TestMissingValues(t *testing.T) {
 	unsupported, idle := trials("a", 1), trials("a", 1)
 	unsupported[0].Episodes[0].NA, idle[0].Episodes[0].Evidence = "one node", ""
-	if v := downtime(unsupported); v.Present() || v.Missing != metric.NotApplicable {
+	if v := downtimeOf(unsupported); v.Present() || v.Missing != metric.NotApplicable {
 		t.Errorf("an unsupported fault: %+v", v)
 	}
-	if v := downtime(idle); v.Present() || v.Missing != metric.NotInjected {
+	if v := downtimeOf(idle); v.Present() || v.Missing != metric.NotInjected {
 		t.Errorf("a fault without effect: %+v", v)
 	}
 }
