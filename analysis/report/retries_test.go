@@ -106,6 +106,23 @@ func TestStayedDownCountsFromTheLastHealing(t *testing.T) {
 	}
 }
 
+// With few probes before the fault, a retry storm raises the floor. That says nothing about the healthy service, and
+// hides nothing unless some pause was below that floor.
+func TestFloorOfARetryStorm(t *testing.T) {
+	for excused, want := range map[analysis.MS]bool{0: false, 2800: true} {
+		s := throttled(4, neverRecovers)
+		s.Gaps.Floor, s.Gaps.NoiseFloor = 3340, excused
+		var out strings.Builder
+		if err := Ending(&out, []analysis.Summary{s}, View{}); err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(strings.Fields(out.String()), " ")
+		if strings.Contains(got, "up to 3.34 s may have gone uncounted") != want || strings.Contains(got, "is healthy") {
+			t.Errorf("after an uncounted pause of %v ms: want a note (%t) that does not call the service healthy:\n%s", excused, want, &out)
+		}
+	}
+}
+
 func TestRetrySweepHasATableAndAChart(t *testing.T) {
 	var all []analysis.Summary
 	for i, tries := range []uint32{1, 4} {

@@ -48,10 +48,10 @@ func ordinaryPauses(run *view.Run) []Message {
 	var highest *analysis.Outages
 	var what, where string
 	for _, t := range run.Trials {
-		// Like other doubts, a floor gets no note if no client would call so short a pause an outage.
+		// Like other doubts, a floor gets no note unless it has excused a pause that a client would call an outage.
 		least := analysis.MS(cmp.Or(t.Facts.MinOutage, t.Facts.Deadline).Milliseconds())
 		for _, gaps := range []*analysis.Outages{&t.Gaps, metric.OutagesOfKind(t, bench.Write)} {
-			if gaps.Floor <= least || highest != nil && gaps.Floor <= highest.Floor {
+			if min(gaps.Floor, gaps.NoiseFloor) <= least || highest != nil && gaps.Floor <= highest.Floor {
 				continue
 			}
 			highest = gaps
@@ -67,8 +67,9 @@ func ordinaryPauses(run *view.Run) []Message {
 	if highest == nil {
 		return nil
 	}
-	// The upper bound of a pause that was not counted can exceed the floor.
-	text := fmt.Sprintf("The service also pauses when it is healthy, so %s of up to %s may have gone uncounted%s.",
+	// The upper bound of a pause that was not counted can exceed the floor. The service need not have been healthy:
+	// if few probes precede the first fault, the ordinary pause includes its aftereffects.
+	text := fmt.Sprintf("The service pauses often, so %s of up to %s may have gone uncounted%s.",
 		what, millis(max(highest.Floor, highest.NoiseFloor)), where)
 	return []Message{{Severity: view.Info, Label: "Note", Text: text}}
 }
