@@ -83,6 +83,8 @@ type change struct {
 	subject string // the system, and perhaps a fault
 	was, is string
 	inParts bool // a trial of the run had several parts
+
+	workloadOutage bool // only the workload saw some outage of the system
 }
 
 func changesBetween(was, is outcome, bounds []bound) (all []change) {
@@ -97,7 +99,10 @@ func changesBetween(was, is outcome, bounds []bound) (all []change) {
 		for _, subject := range slices.Compact(subjects) {
 			if before[subject] != after[subject] {
 				from, to := cmp.Or(before[subject], absent), cmp.Or(after[subject], absent)
-				all = append(all, change{bound: b, subject: subject, was: string(from), is: string(to), inParts: inParts})
+				c := change{bound: b, subject: subject, was: string(from), is: string(to), inParts: inParts}
+				system, _, _ := strings.Cut(subject, ", ")
+				c.workloadOutage = is.hasWorkloadOutage(system)
+				all = append(all, c)
 			}
 		}
 	}
