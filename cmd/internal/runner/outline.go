@@ -222,7 +222,11 @@ func describeStep(f chaos.Step) string {
 		return fmt.Sprintf("%s %s until %s after it has finished, for %s at most", f.Fault, when, humanize.Span(f.Hold), humanize.Span(f.For))
 	}
 	if f.Hold > 0 {
-		return fmt.Sprintf("%s %s until %s after the other nodes serve again, for %s at most", f.Fault, when, humanize.Span(f.Hold), humanize.Span(f.For))
+		event := "the other nodes serve again"
+		if chaos.TargetsHolder(f.Fault) {
+			event = "a new holder writes"
+		}
+		return fmt.Sprintf("%s %s until %s after %s, for %s at most", f.Fault, when, humanize.Span(f.Hold), event, humanize.Span(f.For))
 	}
 	return fmt.Sprintf("%s %s for %s", f.Fault, when, humanize.Span(f.For))
 }
