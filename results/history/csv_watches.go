@@ -1,6 +1,7 @@
 package history
 
 import (
+	"slices"
 	"strconv"
 
 	"nines/bench"
@@ -25,8 +26,13 @@ func revisionOf(s *bench.Sample, column int) *uint64 {
 	return nil
 }
 
+// isOfEvent reports whether a column has the revision of an event, which must not be empty.
+func isOfEvent(s *bench.Sample, column int) bool {
+	return s.Kind == bench.Receive && column == colRevision
+}
+
 func appendRevision(b []byte, s *bench.Sample, column int) []byte {
-	if revision := revisionOf(s, column); revision != nil && *revision != 0 {
+	if revision := revisionOf(s, column); revision != nil && (*revision != 0 || isOfEvent(s, column)) {
 		return strconv.AppendUint(b, *revision, 10)
 	}
 	return b
@@ -36,6 +42,9 @@ func appendRevision(b []byte, s *bench.Sample, column int) []byte {
 func (r *row) parseRevisions(s *bench.Sample) (ok bool) {
 	for _, column := range []int{colRevision, colThrough} {
 		field, cell := revisionOf(s, column), r.cells[column]
+		if len(cell) == 0 && isOfEvent(s, column) {
+			return r.errorf(column, "the cell is empty: want the revision of the event")
+		}
 		if field == nil || len(cell) == 0 || r.opts.Watches == "" {
 			continue
 		}
@@ -69,6 +78,8 @@ func (b *builder) watchesProblem() string {
 	switch level := recordvalues.WatchLevel(b.opts.Watches); {
 	case b.object != bench.Watches && level != "":
 		return "--watches applies only to a history of watches: remove it"
+	case b.object == bench.Watches && !slices.ContainsFunc(b.samples, func(s bench.Sample) bool { return s.Kind == bench.Watch }):
+		return "the history has no row of the kind watch, which says what a watcher watches: want one for the start of each stream"
 	case b.object != bench.Watches, level == recordvalues.EveryChange, level == recordvalues.LatestValue, level == recordvalues.UncheckedWatches:
 		return ""
 	}

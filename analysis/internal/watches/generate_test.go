@@ -129,7 +129,7 @@ func (s *stream) samples() []bench.Sample {
 func (s *stream) input(faults ...bench.Interval) analysis.Input {
 	g := results.Guarantees{Reads: "linearizable", Watches: s.level}
 	facts := results.Facts{
-		Nodes: []string{"n1", "n2", "n3"}, Object: bench.Watches, Guarantees: g, Duration: time.Duration(len(s.writes)) * spacing,
+		Trial: "t-1", Nodes: []string{"n1", "n2", "n3"}, Object: bench.Watches, Guarantees: g, Duration: time.Duration(len(s.writes)) * spacing,
 		Deadline: 100 * ms, SLOBin: 100 * ms, SLOTarget: 0.95,
 	}
 	return analysis.Input{Facts: facts, Samples: s.samples(), Faults: faults}
