@@ -167,12 +167,12 @@ func (c *candidate) Changed() <-chan struct{} { return c.changed }
 func (c *candidate) Write(ctx context.Context, op *bench.Op) (election.Written, error) {
 	path, value := keyPath(c.parent, op.Key), stored.Value(op.Arg, op.Size)
 	node := c.nodes[c.conn.Server()]
-	revision, err := callWithContext(ctx, &c.server.calls, func() (uint64, error) { return c.guardedSet(path, value) })
+	revision, err := callWithContext(ctx, &c.server.calls, func() (uint64, error) { return c.guardedSet(ctx, path, value) })
 	return election.Written{Revision: revision, Node: node}, err
 }
 
 // guardedSet writes a znode in a transaction that first checks the claim. It creates the znode if necessary.
-func (c *candidate) guardedSet(path string, value []byte) (zxid uint64, err error) {
+func (c *candidate) guardedSet(ctx context.Context, path string, value []byte) (zxid uint64, err error) {
 	const anyVersion = -1
 	anyone := zk.WorldACL(zk.PermAll)
 	check := &zk.CheckVersionRequest{Path: c.claim, Version: anyVersion}
@@ -185,6 +185,7 @@ func (c *candidate) guardedSet(path string, value []byte) (zxid uint64, err erro
 			return uint64(results[len(ops)-1].Stat.Mzxid), nil
 		case len(results) > 0 && errors.Is(results[0].Error, zk.ErrNoNode):
 			return 0, bench.ErrFenced
+		case errors.Is(err, zk.ErrNoServer) && ctx.Err() == nil: // it was not sent, and the library goes on connecting
 		case errors.Is(err, zk.ErrNodeExists):
 			ops = []any{check, set}
 		case errors.Is(err, zk.ErrNoNode):
