@@ -38,7 +38,7 @@ func holders() []Metric {
 			Definition: "handovers at which the previous holder had not crashed, and was neither paused nor isolated",
 		}, func(h *analysis.Holders) Sample { return Of(h.Needless) }),
 		of(Metric{
-			ID: HolderOverlap, Unit: Milliseconds, Label: "two holders",
+			ID: HolderOverlap, Unit: Milliseconds, Label: "two holders", Join: Added,
 			Definition: "total time in which two or more contenders believed that they held the lock",
 		}, func(h *analysis.Holders) Sample { return Of(h.Overlap) }),
 	}

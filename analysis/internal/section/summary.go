@@ -56,7 +56,9 @@ func (r *Report) Summary() Summary {
 	hasRowPerCell := len(r.Run.RetrySweeps()) > 0
 	if general || r.Run.Purpose == view.Measurement && !hasRowPerCell {
 		s.Tables = append(s.Tables, r.results(true, general)...)
-		s.Tables = append(s.Tables, nonEmpty(faultTable(r))...)
+		if !hasHolders(r.Run) { // the overview has every fault then
+			s.Tables = append(s.Tables, nonEmpty(faultTable(r))...)
+		}
 	}
 	if general {
 		s.Tables = slices.Concat(s.Tables, roundsOverview(r), r.transactionOverview(true), r.overview(true))
@@ -116,10 +118,12 @@ func (r *Report) overview(short bool) []Table {
 	}
 	switch most := max(1, summaryFaultRows/max(1, len(systems))); {
 	case len(unplanned) == 0:
+	case hasHolders(run): // no other table has the handovers, which matter even for a fault with little downtime
+		faults = faultOverview(run, systems, unplanned, short)
 	case short && len(run.Systems)*len(unplanned) > summaryFaultRows && run.Tabulated():
 		faults = failoverTable(r) // it is compact enough to show every fault
-	case short && len(run.Systems)*len(unplanned) > summaryFaultRows/2 && r.LeadsWithFaultTable() && !hasMessages(run) && !hasHolders(run):
-		// That table has every fault, but nothing about the deliveries of a broker or the holders of a lock.
+	case short && len(run.Systems)*len(unplanned) > summaryFaultRows/2 && r.LeadsWithFaultTable() && !hasMessages(run):
+		// That table has every fault, but nothing about the deliveries of a broker.
 	case short && len(unplanned) > most:
 		faults = faultOverview(run, systems, longestFaults(run, unplanned, most), short)
 		faults.note(fmt.Sprintf("Of %d faults, this shows the %d with the longest downtime; the full tables have all of them.", len(unplanned), most))
@@ -244,7 +248,9 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, s
 	if unexplained && slices.ContainsFunc(shown, func(m metric.Metric) bool { return m.ID == metric.ErrorRate }) {
 		t.note(errorsWithoutDowntime(run))
 	}
-	t.addFirstWrites(firstWrites)
+	if !hasHolders(run) { // a first write before the holder loses its lease says nothing about the recovery
+		t.addFirstWrites(firstWrites)
+	}
 	t.addOtherShards(run, otherShards)
 	t.noteBest(run)
 	return t
