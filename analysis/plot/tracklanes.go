@@ -80,7 +80,7 @@ func (l *trackLanes) addCluster() {
 	if t.Gaps.Measured {
 		name := "cluster"
 		if t.Holders != nil { // the servers may be up while no holder works
-			name = "holder"
+			name = "app"
 		}
 		l.addService(name, &t.Gaps)
 	}
