@@ -8,7 +8,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/recordvalues"
-	"nines/internal/measurement/belief"
 )
 
 // Verdict says whether a history passed a check.
@@ -100,7 +99,6 @@ func validate(samples []bench.Sample) (writes int, why string, bad []int) {
 		switch {
 		case s.Outcome < bench.OK || s.Outcome > bench.Dropped:
 			return 0, fmt.Sprintf("sample %d has the invalid outcome %v", i, s.Outcome), []int{i}
-		case belief.Recorded(s):
 		case s.Kind < bench.Read || s.Kind > bench.CAS:
 			return 0, fmt.Sprintf("sample %d has the invalid kind %v", i, s.Kind), []int{i}
 		case s.Outcome == bench.OK && (s.Done < s.Sent || s.Done == bench.Never):
@@ -117,7 +115,7 @@ func validate(samples []bench.Sample) (writes int, why string, bad []int) {
 func isRelevant(s *bench.Sample) bool {
 	switch s.Outcome {
 	case bench.OK:
-		return !recordvalues.IsMismatch(s) && !belief.Recorded(s)
+		return !recordvalues.IsMismatch(s)
 	case bench.Unknown:
 		return s.Kind != bench.Read && !isNoopCAS(s)
 	}

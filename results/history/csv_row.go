@@ -39,6 +39,7 @@ const (
 	colDoubtful
 	colRevision
 	colThrough
+	colToken
 	allColumns
 )
 
@@ -54,6 +55,7 @@ var historyColumns = [allColumns]table.Column{
 	colReason: {Name: "reason", Optional: true}, colUnfinished: {Name: "unfinished", Optional: true}, colDoubtful: {Name: "doubtful", Optional: true},
 	// These are for a history of watches.
 	colRevision: {Name: "revision", Optional: true}, colThrough: {Name: "through", Optional: true},
+	colToken: {Name: "token", Optional: true}, // for a history of an election, with the revision
 }
 
 // The keywords that cells may hold, including Jepsen's synonyms.
@@ -61,6 +63,7 @@ var (
 	kindWords = keywords[bench.Kind]{"kind", []keyword[bench.Kind]{
 		{"read", bench.Read}, {"write", bench.Write}, {"cas", bench.CAS}, {"txn", bench.Transact},
 		{acquire, bench.CAS}, {release, bench.CAS}, {"receive", bench.Receive}, {"watch", bench.Watch},
+		{"campaign", bench.Campaign}, {"resign", bench.Resign},
 	}}
 	outcomeWords = keywords[bench.Outcome]{"outcome", []keyword[bench.Outcome]{
 		{"ok", bench.OK}, {"rejected", bench.Rejected}, {"unknown", bench.Unknown}, {"dropped", bench.Dropped},
@@ -68,11 +71,12 @@ var (
 	}}
 	classWords = keywords[bench.Class]{"class", []keyword[bench.Class]{
 		{"main", bench.Main}, {"probe", bench.Probe}, {"preload", bench.Preload}, {"final", bench.Final}, {"attempt", bench.Attempt},
-		{"delivery", bench.Delivery},
+		{"delivery", bench.Delivery}, {"contender", bench.Contender},
 	}}
 	objectWords = keywords[bench.Object]{"object", []keyword[bench.Object]{
 		{"registers", bench.Registers}, {"accounts", bench.Accounts}, {"lists", bench.Lists}, {"counters", bench.Counters},
 		{"queues", bench.Queues}, {"sets", bench.Sets}, {"locks", bench.Locks}, {"ranges", bench.Ranges}, {"watches", bench.Watches},
+		{"election", bench.Election},
 	}}
 )
 
@@ -272,7 +276,7 @@ func (r *row) parseSample() (s bench.Sample, ok bool) {
 	if !ok { // the remaining cells depend on the ones that failed to parse
 		return s, false
 	}
-	ok = r.parseOperands(&s) && r.parseRevisions(&s)
+	ok = r.parseOperands(&s) && r.parseToken(&s) && r.parseRevisions(&s)
 	r.parseReason(&s)
 	return s, ok
 }

@@ -40,12 +40,13 @@ func appendRevision(b []byte, s *bench.Sample, column int) []byte {
 
 // parseRevisions parses both columns.
 func (r *row) parseRevisions(s *bench.Sample) (ok bool) {
+	hasRevisions := r.opts.Watches != "" || r.object == bench.Election // in another history, such a column is the user's own
 	for _, column := range []int{colRevision, colThrough} {
 		field, cell := revisionOf(s, column), r.cells[column]
 		if len(cell) == 0 && isOfEvent(s, column) {
 			return r.errorf(column, "the cell is empty: want the revision of the event")
 		}
-		if field == nil || len(cell) == 0 || r.opts.Watches == "" {
+		if field == nil || len(cell) == 0 || !hasRevisions {
 			continue
 		}
 		if *field, ok = parseUint(cell); !ok || *field >= zero {

@@ -74,6 +74,9 @@ func (h *History) columns(sharded bool) (all []int) {
 	if trialkind.Of(&h.Facts).HasWatchers() {
 		all = append(all, colRevision, colThrough)
 	}
+	if trialkind.Of(&h.Facts).ElectsHolder() {
+		all = append(all, colToken, colRevision)
+	}
 	return all
 }
 
@@ -124,7 +127,7 @@ func (h *History) cell(b []byte, column int, s *bench.Sample, txns map[uint64]*b
 			return append(b, "false"...)
 		case record != nil && answered:
 			return append(b, quoted(string(h.csvFormatter().micros(nil, record.Txn, record.Reply)))...)
-		case record == nil && answered && s.Kind != bench.Write && s.Kind != bench.Watch:
+		case answered && (s.Kind == bench.Read || s.Kind == bench.CAS || s.Kind == bench.Receive):
 			return h.appendResult(b, s)
 		}
 	case colExpect:
@@ -153,6 +156,8 @@ func (h *History) cell(b []byte, column int, s *bench.Sample, txns map[uint64]*b
 		return append(b, s.Reason().String()...)
 	case colRevision, colThrough:
 		return appendRevision(b, s, column)
+	case colToken:
+		return appendToken(b, s)
 	case colUnfinished:
 		return append(b, h.Facts.Unfinished.Find(s).Class...)
 	case colDoubtful:

@@ -31,8 +31,11 @@ type event struct {
 // with the value in :found. Operations that were never sent are omitted, and left describes what was
 // omitted. The error is an [*Unwritable] if the history cannot be exported.
 func WriteEDN(w io.Writer, h *History) (left string, err error) {
-	if h.Facts.Object == bench.Watches {
+	switch h.Facts.Object {
+	case bench.Watches:
 		return "", unwritable("Jepsen's format has no events of watches: use --format csv")
+	case bench.Election:
+		return "", unwritable("Jepsen's format has no guarded writes: use --format csv")
 	}
 	txns, err := h.records()
 	if err != nil {

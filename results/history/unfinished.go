@@ -27,7 +27,7 @@ func ignoreEndings(places []table.Place) (names []string) {
 
 // parseReason sets the reason of an operation. Any other text in the column is ignored.
 func (r *row) parseReason(s *bench.Sample) {
-	for _, reason := range []bench.Reason{bench.ReasonAborted, bench.ReasonRefused, bench.ReasonCanceled} {
+	for _, reason := range []bench.Reason{bench.ReasonAborted, bench.ReasonRefused, bench.ReasonCanceled, bench.ReasonFenced} {
 		if strings.EqualFold(string(r.cells[colReason]), reason.String()) {
 			s.SetReason(reason)
 		}

@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
 
 	"nines/analysis/linear"
 	"nines/analysis/objects"
@@ -21,15 +22,19 @@ func (t *trial) electionCheckers() []checker {
 	}
 }
 
-func (t *trial) checkGuardedWrites(r registers) Check {
+func (t *trial) checkGuardedWrites(registers) Check {
 	fenced := 0
 	for s := range t.Each {
 		if s.Reason() == bench.ReasonFenced {
 			fenced++
 		}
 	}
-	got, _ := t.checkPerKey(r, func(ops []bench.Sample) linear.Result { return objects.GuardedWrites(ops, t.registerOptions(nil)) })
-	c := t.checkFromResult(got)
+	all := *t
+	all.Samples = slices.Concat(t.Samples, t.beliefs) // the parts of a long trial have only the writes
+	got, _ := all.checkPerKey(registers{ops: all.Samples}, func(ops []bench.Sample) linear.Result {
+		return objects.GuardedWrites(ops, t.registerOptions(nil))
+	})
+	c := all.checkFromResult(got)
 	c.Name = "fenced"
 	c.Anomaly = got.Anomaly
 	switch {

@@ -38,7 +38,7 @@ type parts struct {
 	file    *spill.File     // nil until divide is called
 	err     error           // the error from divide
 	checked int             // operations that the last check examined
-	events  int             // samples of watchers, which are in no part, and are checked as a whole
+	others  int             // samples of watchers and of beliefs, which are in no part, and are checked as a whole
 }
 
 // A part is some operations that are checked together.
@@ -73,7 +73,7 @@ func (p *parts) divide() error {
 	p.err = results.EachSamples(p.record, func(group []bench.Sample) error {
 		for i := range group {
 			if !isOnKeys(&group[i]) {
-				p.events++
+				p.others++
 				continue
 			}
 			if err := p.file.Add(int(record.Mix(group[i].Key)%uint64(len(p.list))), &group[i]); err != nil {

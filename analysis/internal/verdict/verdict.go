@@ -9,6 +9,7 @@ import (
 	"nines/analysis/internal/loss"
 	"nines/analysis/internal/record"
 	"nines/bench"
+	"nines/internal/measurement/belief"
 )
 
 // Result is the outcome of the checks of one trial.
@@ -33,17 +34,17 @@ type trial struct {
 
 func newTrial(recorded *loss.Fates) *trial {
 	t := &trial{Trial: *recorded.Trial, messages: recorded.Messages, events: recorded.WatchEvents, causeOfLoss: recorded.Cause}
-	if t.events != nil {
+	t.beliefs = t.recordedBeliefs()
+	if t.events != nil || t.beliefs != nil {
 		t.Samples = slices.DeleteFunc(slices.Clone(t.Samples), func(s bench.Sample) bool { return !isOnKeys(&s) })
 	}
 	t.firstWrites = t.firstWritesOfLeaders()
-	t.beliefs = t.recordedBeliefs()
 	return t.withClockErrors()
 }
 
 // isOnKeys reports whether the checks of keys need a sample. They need none of the watchers, whose markers follow the
-// final reads.
-func isOnKeys(s *bench.Sample) bool { return s.Class != bench.Delivery }
+// final reads, and none of the contenders' beliefs.
+func isOnKeys(s *bench.Sample) bool { return s.Class != bench.Delivery && !belief.Recorded(s) }
 
 // Of checks a trial.
 func Of(recorded *loss.Fates) Result {
@@ -75,5 +76,5 @@ func (t *trial) checked() int {
 	case t.messages != nil && t.messages.Unreadable == nil:
 		return int(t.Thinned.Operations)
 	}
-	return t.parts.checked + t.parts.events
+	return t.parts.checked + t.parts.others
 }

@@ -1,0 +1,49 @@
+package history
+
+import (
+	"strconv"
+
+	"nines/bench"
+	"nines/internal/base/table"
+)
+
+// A history of an election has the rows campaign and resign, and further columns for the fencing tokens and the
+// revisions that [bench.Election] describes.
+
+// tokenOf returns the field of a sample that holds its fencing token, or nil.
+func tokenOf(s *bench.Sample) *uint64 {
+	switch s.Kind {
+	case bench.Campaign, bench.Resign:
+		return &s.Arg
+	case bench.Write:
+		return &s.Expect
+	}
+	return nil
+}
+
+func appendToken(b []byte, s *bench.Sample) []byte {
+	if token := tokenOf(s); token != nil && *token != 0 {
+		return strconv.AppendUint(b, *token, 10)
+	}
+	return b
+}
+
+// parseToken parses the column token, if the row belongs to an election.
+func (r *row) parseToken(s *bench.Sample) (ok bool) {
+	token, cell := tokenOf(s), r.cells[colToken]
+	ofContender := s.Kind == bench.Campaign || s.Kind == bench.Resign
+	guarded := s.Kind == bench.Write && r.object == bench.Election && len(cell) > 0
+	if !ofContender && !guarded {
+		return true
+	}
+	if err := r.setObject(bench.Election); err != nil {
+		return r.errorf(colKind, "%v", err)
+	}
+	if ofContender {
+		s.Class = bench.Contender
+	}
+	if *token, ok = parseUint(cell); !ok || *token == 0 {
+		return r.errorf(colToken, "%s is not a fencing token: want a number above 0 that increases with each election", table.Quote(cell))
+	}
+	return true
+}
