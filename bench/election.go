@@ -10,7 +10,7 @@ import (
 //   - A guarded write is a [Write] whose Expect is the fencing token of its contender, or 0 if no contender sent it.
 //     If it was accepted, its Result is its revision: its position in the server's order of all writes. If the server
 //     refused it because the contender had been deposed, it has [ReasonFenced].
-//   - A [Campaign] ends when a contender begins to believe that it holds the lock, and a [Resign] marks when it stops.
+//   - A [Campaign] marks when a contender begins to believe that it holds the lock, and a [Resign] when it stops.
 //     Arg is the fencing token, and User is the contender's number. A token recurs if a contender has stopped working
 //     only until it could confirm its session.
 

@@ -29,7 +29,7 @@ const (
 	// Watch starts or resumes a watcher's stream of events. If it did not succeed, the stream has failed.
 	Watch
 
-	Campaign // a contender waits until it holds the lock of an [Election]
+	Campaign // a contender wins an [Election], and begins to act as the holder
 	Resign   // a contender stops acting as the holder
 )
 

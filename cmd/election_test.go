@@ -5,6 +5,7 @@ package cmd
 import (
 	"math"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -23,7 +24,6 @@ func runElection(t *testing.T, system string, lease, duration time.Duration, fau
 	t.Helper()
 	clitest.Slow(t)
 	needsSystem(t, system)
-	t.Parallel()
 	dir = filepath.Join(t.TempDir(), "run")
 	out, errs, code := nines(t, "run", "leases", "--out", dir, "--systems", system, "--duration", duration.String(), "--rate", "20",
 		"--set", "matrix=", "--set", "workload.lease="+lease.String(), "--set", "faults="+faults, "--set", "warmup=1s", "--set", "probes.rate=4",
@@ -36,7 +36,7 @@ func runElection(t *testing.T, system string, lease, duration time.Duration, fau
 }
 
 // successorAfter returns the time from a fault of the holder until another contender believed that it held the lock. It
-// checks that the reported outage lasted at least that long, and hardly longer than until that contender's first write.
+// checks that one reported outage covers that time, and that the successor could write.
 func successorAfter(t *testing.T, dir string, s *analysis.Summary, e *analysis.Episode) time.Duration {
 	t.Helper()
 	var holder uint64
@@ -51,18 +51,15 @@ func successorAfter(t *testing.T, dir string, s *analysis.Summary, e *analysis.E
 			elected = min(elected, b.From)
 		}
 	}
-	written := bench.Never
-	for _, op := range samplesOf(t, dir, s) {
-		if op.Class == bench.Main && op.Outcome == bench.OK && op.Expect > holder {
-			written = min(written, op.Done)
-		}
+	bySuccessor := func(op bench.Sample) bool {
+		return op.Class == bench.Main && op.Outcome == bench.OK && op.Expect > holder
 	}
 	const margin = 500
 	covers := func(o analysis.Outage) bool {
 		end := o.Start + o.Length
 		return o.Start <= e.Start+margin && end >= elected-margin
 	}
-	if written == bench.Never || !slices.ContainsFunc(s.Gaps.List, covers) {
+	if !slices.ContainsFunc(samplesOf(t, dir, s), bySuccessor) || !slices.ContainsFunc(s.Gaps.List, covers) {
 		t.Fatalf("want one outage from %v to %v ms, and then a write: %+v, beliefs %+v", e.Start, elected, s.Gaps.List, s.Beliefs)
 	}
 	return time.Duration(float64(elected-e.Start) * float64(time.Millisecond))
@@ -89,7 +86,7 @@ func TestHolderIsReplacedAfterItsLease(t *testing.T) {
 				if took < lease/3 || took > 2*lease && !restarted {
 					t.Errorf("%s: a successor after %v, want about %v", e.Fault, took, lease)
 				}
-				if h := e.Holders; h.Handovers-h.Needless < 1 {
+				if h := e.Holders; h.Handovers-*h.Needless < 1 {
 					t.Errorf("%s: %+v, want a necessary handover", e.Fault, *h)
 				}
 			}
@@ -113,7 +110,7 @@ func TestEtcdElectionRestartsTheLease(t *testing.T) {
 	if took := successorAfter(t, dir, &s, &s.Episodes[0]); took < 5*time.Second+lease {
 		t.Errorf("a successor after %v, want one no sooner than a whole lease after the leader's crash", took)
 	}
-	if h := s.Holders; h.Handovers-h.Needless != 1 {
+	if h := s.Holders; h.Handovers-*h.Needless != 1 {
 		t.Errorf("%+v, want one necessary handover", *h)
 	}
 }
@@ -127,7 +124,7 @@ func wantSameHoldersAfterExport(t *testing.T, dir string, s *analysis.Summary) {
 	faults := filepath.Join(resultdir.TrialPath(dir, s.Facts.Trial), results.FaultsFile)
 	out, errs, _ := nines(t, "analyze", file, "--faults", faults, "--period", s.Facts.Duration.String(), "--deadline", "2s", "--out", again)
 	got := readWatch(t, again)
-	if got.Holders == nil || *got.Holders != *s.Holders || !slices.Equal(got.Beliefs, s.Beliefs) || !checkPassed(&got.Summary, "fenced") {
+	if !reflect.DeepEqual(got.Holders, s.Holders) || !slices.Equal(got.Beliefs, s.Beliefs) || !checkPassed(&got.Summary, "fenced") {
 		t.Errorf("the export has %+v, and the run %+v:\n%s%s", got.Holders, *s.Holders, out, errs)
 	}
 }

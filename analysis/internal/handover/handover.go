@@ -19,17 +19,19 @@ import (
 
 // Holders describes the changes of the holder in a trial or an episode.
 type Holders struct {
-	Handovers int       `json:"handovers"`
-	Needless  int       `json:"needless"`   // the holder was running and connected when its successor was elected
-	Overlap   number.MS `json:"overlap_ms"` // time in which several contenders believed that they held the lock
+	Handovers int `json:"handovers"`
+	// Needless counts those at which the holder was running and connected. It is nil for a history without its faults.
+	Needless *int      `json:"needless,omitempty"`
+	Overlap  number.MS `json:"overlap_ms"` // time in which several contenders believed that they held the lock
 }
 
 // A Record is what happened to the lock of a trial.
 type Record struct {
-	beliefs   []belief.Period
-	faults    []faultpart.Part // those that hit a contender
-	handovers []handover
-	overlaps  []outage.Outage
+	beliefs       []belief.Period
+	faults        []faultpart.Part // those that hit a contender
+	handovers     []handover
+	overlaps      []outage.Outage
+	faultsUnknown bool
 }
 
 type handover struct {
@@ -56,7 +58,9 @@ func Of(t *record.Trial) *Record {
 			}
 		}
 	}
-	return newRecord(belief.Periods(samples), faults)
+	r := newRecord(belief.Periods(samples), faults)
+	r.faultsUnknown = t.Kind().IsImported() && len(t.Spans) == 0
+	return r
 }
 
 func newRecord(beliefs []belief.Period, faults []faultpart.Part) *Record {
@@ -102,14 +106,18 @@ func hit(p *faultpart.Part, holder belief.Period, before time.Duration) bool {
 // In returns what happened in a period.
 func (r *Record) In(from, to time.Duration) *Holders {
 	h := &Holders{Overlap: number.Millis(outage.Overlap(r.overlaps, outage.Outage{From: from, To: to}))}
+	needless := 0
 	for _, x := range r.handovers {
 		if x.at < from || x.at >= to {
 			continue
 		}
 		h.Handovers++
 		if x.needless {
-			h.Needless++
+			needless++
 		}
+	}
+	if !r.faultsUnknown {
+		h.Needless = &needless
 	}
 	return h
 }

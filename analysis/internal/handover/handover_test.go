@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/number"
 	"nines/bench"
 	"nines/internal/base/faultkind"
 	"nines/internal/base/faultpart"
@@ -18,6 +19,13 @@ func fault(contender string, effect faultkind.Effect, from, to time.Duration) []
 	return []faultpart.Part{{Contender: contender, ContenderEffect: effect, From: from * time.Second, To: to * time.Second}}
 }
 
+type counts struct {
+	Handovers, Needless int
+	Overlap             number.MS
+}
+
+func countsOf(h *Holders) counts { return counts{h.Handovers, *h.Needless, h.Overlap} }
+
 func TestHolders(t *testing.T) {
 	replacedAt20 := func(until time.Duration) []belief.Period {
 		return []belief.Period{believes(1, 5, -1, until), believes(2, 6, 20, 99)}
@@ -25,38 +33,38 @@ func TestHolders(t *testing.T) {
 	for name, c := range map[string]struct {
 		beliefs []belief.Period
 		faults  []faultpart.Part
-		want    Holders
+		want    counts
 	}{
 		"no change":                   {beliefs: []belief.Period{believes(1, 5, -1, 99)}},
 		"a session is confirmed":      {beliefs: []belief.Period{believes(1, 5, -1, 10), believes(1, 5, 12, 99)}},
-		"crash":                       {replacedAt20(10), fault("c1", faultkind.Stopped, 10, 30), Holders{Handovers: 1}},
-		"restart before the handover": {replacedAt20(10), fault("c1", faultkind.Stopped, 10, 11), Holders{Handovers: 1}},
-		"imported crash":              {replacedAt20(10), fault("", faultkind.Stopped, 10, 11), Holders{Handovers: 1}},
-		"long pause":                  {replacedAt20(25), fault("c1", faultkind.Paused, 10, 25), Holders{Handovers: 1, Overlap: 5000}},
-		"isolation had ended":         {replacedAt20(19), fault("c1", faultkind.CutOff, 10, 19), Holders{Handovers: 1, Needless: 1}},
-		"fault of the servers":        {replacedAt20(19), nil, Holders{Handovers: 1, Needless: 1}},
-		"later crash":                 {replacedAt20(19), fault("", faultkind.Stopped, 21, 30), Holders{Handovers: 1, Needless: 1}},
-		"same contender, new lease":   {[]belief.Period{believes(1, 5, -1, 10), believes(1, 9, 12, 99)}, nil, Holders{Handovers: 1, Needless: 1}},
+		"crash":                       {replacedAt20(10), fault("c1", faultkind.Stopped, 10, 30), counts{Handovers: 1}},
+		"restart before the handover": {replacedAt20(10), fault("c1", faultkind.Stopped, 10, 11), counts{Handovers: 1}},
+		"imported crash":              {replacedAt20(10), fault("", faultkind.Stopped, 10, 11), counts{Handovers: 1}},
+		"long pause":                  {replacedAt20(25), fault("c1", faultkind.Paused, 10, 25), counts{Handovers: 1, Overlap: 5000}},
+		"isolation had ended":         {replacedAt20(19), fault("c1", faultkind.CutOff, 10, 19), counts{Handovers: 1, Needless: 1}},
+		"fault of the servers":        {replacedAt20(19), nil, counts{Handovers: 1, Needless: 1}},
+		"later crash":                 {replacedAt20(19), fault("", faultkind.Stopped, 21, 30), counts{Handovers: 1, Needless: 1}},
+		"same contender, new lease":   {[]belief.Period{believes(1, 5, -1, 10), believes(1, 9, 12, 99)}, nil, counts{Handovers: 1, Needless: 1}},
 		"crash of an earlier tenure": {
 			[]belief.Period{believes(1, 5, -1, 10), believes(1, 9, 20, 30), believes(2, 12, 31, 99)},
-			fault("c1", faultkind.Stopped, 10, 11), Holders{Handovers: 2, Needless: 1},
+			fault("c1", faultkind.Stopped, 10, 11), counts{Handovers: 2, Needless: 1},
 		},
-		"elected after losing its lease": {[]belief.Period{believes(1, 5, -1, 99), believes(2, 4, 10, 11)}, nil, Holders{Overlap: 1000}},
+		"elected after losing its lease": {[]belief.Period{believes(1, 5, -1, 99), believes(2, 4, 10, 11)}, nil, counts{Overlap: 1000}},
 		"three at once count once": {
 			[]belief.Period{believes(1, 5, -1, 40), believes(2, 6, 20, 45), believes(3, 7, 30, 99)},
-			append(fault("c1", faultkind.Paused, 10, 40), fault("c2", faultkind.Paused, 21, 45)...), Holders{Handovers: 2, Overlap: 25000},
+			append(fault("c1", faultkind.Paused, 10, 40), fault("c2", faultkind.Paused, 21, 45)...), counts{Handovers: 2, Overlap: 25000},
 		},
 		"overlap until the end": {
 			[]belief.Period{{Contender: 1, Token: 5, To: bench.Never}, believes(2, 6, 20, 99)},
-			fault("c1", faultkind.Paused, 10, 99), Holders{Handovers: 1, Overlap: 40000},
+			fault("c1", faultkind.Paused, 10, 99), counts{Handovers: 1, Overlap: 40000},
 		},
 	} {
 		r := newRecord(c.beliefs, c.faults)
-		if got := *r.In(0, time.Minute); got != c.want {
+		if got := countsOf(r.In(0, time.Minute)); got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
-		first, second := r.In(0, 22*time.Second), r.In(22*time.Second, time.Minute)
-		if sum := (Holders{first.Handovers + second.Handovers, first.Needless + second.Needless, first.Overlap + second.Overlap}); sum != c.want {
+		first, second := countsOf(r.In(0, 22*time.Second)), countsOf(r.In(22*time.Second, time.Minute))
+		if sum := (counts{first.Handovers + second.Handovers, first.Needless + second.Needless, first.Overlap + second.Overlap}); sum != c.want {
 			t.Errorf("%s: two episodes add up to %+v, want %+v", name, sum, c.want)
 		}
 	}

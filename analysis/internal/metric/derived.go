@@ -268,6 +268,9 @@ func kindDowntime(id ID, kind bench.Kind, stream Stream, ofEpisode func(*Episode
 		Details:    []string{kind.String() + "_gap_total_ms", kind.String() + "_gap_total_upper_ms"},
 		Definition: "total time in which no " + kind.String() + " succeeded on any node" + untilNext,
 		Trial: func(s *analysis.Summary) Sample {
+			if !stream.includesFullOutages(s) {
+				return OutageTime(stream.In(s))
+			}
 			return OutageTime(stream.In(s)).AtLeast(OutageTime(&s.Gaps))
 		},
 		Episode: func(e *Episode) Sample {
@@ -277,6 +280,9 @@ func kindDowntime(id ID, kind bench.Kind, stream Stream, ofEpisode func(*Episode
 				return x
 			}
 			x.Value = bounded.Observed(float64(out.Total), out.Censored)
+			if !stream.includesFullOutages(e.Trial) {
+				return x.AsTotalOf(gaps, from, to)
+			}
 			return x.AsTotalOf(gaps, from, to).AtLeast(Observed(e.Out.Total, e.Out.Censored).AsTotalOf(&e.Trial.Gaps, from, to))
 		}}
 }

@@ -36,7 +36,12 @@ func holders() []Metric {
 		of(Metric{
 			ID: NeedlessHandovers, Unit: Count, Label: "needless handovers", Aggregate: Sum,
 			Definition: "handovers at which the previous holder had not crashed, and was neither paused nor isolated",
-		}, func(h *analysis.Holders) Sample { return Of(h.Needless) }),
+		}, func(h *analysis.Holders) Sample {
+			if h.Needless == nil {
+				return None()
+			}
+			return Of(*h.Needless)
+		}),
 		of(Metric{
 			ID: HolderOverlap, Unit: Milliseconds, Label: "two holders", Join: Added,
 			Definition: "total time in which two or more contenders believed that they held the lock",

@@ -6,6 +6,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/internal/measurement/trialkind"
 )
 
 // A Stream is a set of requests with a rule for their success. A summary has a list of outages for each.
@@ -70,6 +71,12 @@ func (st Stream) BothKinds() Stream {
 	return st
 }
 
+// includesFullOutages reports whether the stream is down whenever the service is. The servers go on serving reads
+// while an election has no holder.
+func (st Stream) includesFullOutages(s *analysis.Summary) bool {
+	return st != ReadProbes || !trialkind.Of(&s.Facts).ElectsHolder()
+}
+
 // HasOneKind reports whether the stream has only reads or only writes.
 func (st Stream) HasOneKind() bool { return st != st.BothKinds() }
 
@@ -120,6 +127,9 @@ func (m Metric) LongestOutage(s *analysis.Summary) Sample {
 	}
 	// In the summary of an earlier release, the outages of one kind do not include the full outages.
 	own, full := m.covered(m.Stream, s), m.covered(m.Stream.BothKinds(), s)
+	if !m.Stream.includesFullOutages(s) {
+		full = own
+	}
 	counted := slices.Concat(full.List, own.List)
 	x := m.WholeTrial(s)
 	if len(counted)+len(full.Uncounted)+len(own.Uncounted) == 0 || !x.Present() {

@@ -15,6 +15,7 @@ import (
 	"nines/internal/base/faultnodes"
 	"nines/internal/base/faultstages"
 	"nines/internal/base/recordvalues"
+	"nines/internal/measurement/belief"
 )
 
 // describeRole describes the role of the node that an operation was sent to, or returns "" if it is
@@ -109,6 +110,9 @@ func (t *trial) witness(i int) Witness {
 		What: t.describeOp(s), Node: t.AnsweredBy(s), Session: s.Session, Class: s.Class.String(), Outcome: s.Outcome.String(),
 		Sent: number.Millis(s.Sent), Done: number.Millis(s.Done), Under: t.activeFaults(s.Sent, s.Done, faultLabel), Role: t.describeRole(s),
 	}
+	if belief.Recorded(s) { // no node took part
+		w.Node, w.Role = bench.ContenderName(s.User), ""
+	}
 	if s.Outcome == bench.Unknown {
 		w.Done, w.Under = number.Inf(), t.activeFaults(s.Sent, s.Sent, faultLabel)
 	}
@@ -131,6 +135,8 @@ func (t *trial) describeOp(s *bench.Sample) string {
 		return "read " + key
 	case s.Kind == bench.Campaign:
 		return fmt.Sprintf("%s was elected with the fencing token %d", bench.ContenderName(s.User), s.Arg)
+	case s.Kind == bench.Resign:
+		return bench.ContenderName(s.User) + " stopped acting as the holder"
 	case s.Kind == bench.Write && s.Expect != 0:
 		return fmt.Sprintf("write %s to %s with the fencing token %d", arg, key, s.Expect)
 	case t.events != nil && (s.Kind == bench.Watch || s.Kind == bench.Receive):

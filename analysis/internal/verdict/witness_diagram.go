@@ -11,6 +11,7 @@ import (
 	"nines/analysis/txn"
 	"nines/bench"
 	"nines/internal/base/recordvalues"
+	"nines/internal/measurement/belief"
 )
 
 const (
@@ -114,7 +115,8 @@ func bar(s *bench.Sample, instants []time.Duration) string {
 
 // describeOnKeys describes what s did to the given keys, and what it read there.
 func (t *trial) describeOnKeys(s *bench.Sample, keys map[uint64]bool, records txnRecords) string {
-	if recordvalues.IsMismatch(s) && s.Kind == bench.CAS {
+	isGuarded := s.Kind == bench.Write && s.Expect != 0
+	if recordvalues.IsMismatch(s) && s.Kind == bench.CAS || isGuarded || belief.Recorded(s) {
 		return t.describeOp(s)
 	}
 	var found []bench.Found

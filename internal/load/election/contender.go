@@ -45,12 +45,11 @@ func (c *contender) compete(ctx context.Context) error {
 		return err
 	}
 	defer candidate.Close()
-	joined := time.Now()
 	token, err := candidate.Campaign(alive)
 	if err != nil || !c.process.await(alive, processState.running) {
 		return err
 	}
-	t := &tenure{contender: c, candidate: candidate, token: token, since: joined, fenced: make(chan struct{}, 1)}
+	t := &tenure{contender: c, candidate: candidate, token: token, fenced: make(chan struct{}, 1)}
 	t.hold(alive)
 	return nil
 }
@@ -60,7 +59,6 @@ type tenure struct {
 	*contender
 	candidate Candidate
 	token     uint64
-	since     time.Time     // when it joined the election, or last stopped believing
 	fenced    chan struct{} // ready once the server has refused a write
 }
 

@@ -157,7 +157,6 @@ func (c *Contenders) setBelief(t *tenure, believes bool) {
 	s := bench.Sample{Arg: t.token, User: t.number, Outcome: bench.OK}
 	if !believes {
 		delete(c.believers, t)
-		t.since = now
 		s.Kind = bench.Resign
 		c.history.add(s, now, now)
 		return
@@ -168,7 +167,7 @@ func (c *Contenders) setBelief(t *tenure, believes bool) {
 		c.latest = t
 	}
 	s.Kind = bench.Campaign
-	c.history.add(s, t.since, now)
+	c.history.add(s, now, now)
 }
 
 func (c *Contenders) nextUnprompted() (op bench.Op) {

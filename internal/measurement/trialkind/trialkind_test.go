@@ -25,11 +25,12 @@ func affirmed(k Kind) (names []string) {
 
 func TestAnswers(t *testing.T) {
 	const (
-		recorded = "HasNodeStates KnowsWorkload HasTimes HasScheduledTimes "
+		recorded = "HasNodeStates KnowsWorkload HasTimes HasScheduledTimes LoadChoosesNodes "
 		run      = recorded + "HasScenario KnowsFaults "
 		watch    = recorded + "IsWatch HasFixedMinOutage OnlyObserves "
-		imported = "IsImported KnowsFaults "
+		imported = "IsImported KnowsFaults LoadChoosesNodes "
 	)
+	throughClient := strings.Replace(run, "LoadChoosesNodes ", "", 1)
 	for _, c := range []struct {
 		name  string
 		facts results.Facts
@@ -40,6 +41,8 @@ func TestAnswers(t *testing.T) {
 		{"run in the sandbox", results.Facts{Host: "sandbox"}, run + "StartedCluster HasLocalServers"},
 		{"run of probes", results.Facts{Host: "inproc", Probe: time.Second, Probing: true}, run + "StartedCluster InProcess"},
 		{"broker before the drain", results.Facts{Object: bench.Messages}, run + "StartedCluster UsesBroker"},
+		{"election", results.Facts{Object: bench.Election}, throughClient + "StartedCluster ElectsHolder"},
+		{"route", results.Facts{Route: "hosts"}, throughClient + "StartedCluster"},
 		{"existing cluster", results.Facts{Host: results.Endpoints}, run + "OnExistingCluster"},
 		{"probes of an existing cluster", results.Facts{Host: results.Endpoints, Probing: true},
 			run + "OnExistingCluster OnlyProbesService OnlyObserves"},
