@@ -103,11 +103,11 @@ func TestHolderIsReplacedAfterItsLease(t *testing.T) {
 	}
 }
 
-// The lease has at least 2 s left when the leader crashes, and its successor starts it again (etcd issue 13294).
+// The lease has at least 5 s left when the leader crashes, and its successor starts it again (etcd issue 13294).
 func TestEtcdElectionRestartsTheLease(t *testing.T) {
-	const lease = 12 * time.Second
-	dir, s := runElection(t, "etcd", lease, 42*time.Second, "[{at: 3s, for: 35s, fault: crash(holder)}, {at: 8s, for: 30s, fault: crash(leader)}]")
-	if took := successorAfter(t, dir, &s, &s.Episodes[0]); took < 5*time.Second+lease {
+	const lease = 15 * time.Second
+	dir, s := runElection(t, "etcd", lease, 42*time.Second, "[{at: 3s, for: 35s, fault: crash(holder)}, {at: 7s, for: 31s, fault: crash(leader)}]")
+	if took := successorAfter(t, dir, &s, &s.Episodes[0]); took < 4*time.Second+lease {
 		t.Errorf("a successor after %v, want one no sooner than a whole lease after the leader's crash", took)
 	}
 	if h := s.Holders; h.Handovers-*h.Needless != 1 {

@@ -78,7 +78,7 @@ func (g *generator) leases(least, most float64) time.Duration {
 // beyondLease draws a time after which there is a successor. ZooKeeper rounds a session's expiry up to a tick, which may be half of it.
 func (g *generator) beyondLease() time.Duration { return g.leases(1.7, 2.5) }
 
-// handovers draws a trial in which the holder suffers each of some kinds of fault in turn. With outages, nodes may fail at the
+// handovers draws a trial that injects each of some kinds of fault into the holder in turn. With outages, nodes may fail at the
 // same time, or while its lease runs out. A new leader of etcd renews every lease.
 func (g *generator) handovers(p *Plan, kinds []string, outages bool) {
 	outages = outages && g.hasMotifs()

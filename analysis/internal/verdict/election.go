@@ -30,9 +30,15 @@ func (t *trial) checkGuardedWrites(registers) Check {
 		}
 	}
 	all := *t
-	all.Samples = slices.Concat(t.Samples, t.beliefs) // the parts of a long trial have only the writes
+	all.Samples = slices.Concat(t.Samples, t.beliefs)
 	got, _ := all.checkPerKey(registers{ops: all.Samples}, func(ops []bench.Sample) linear.Result {
-		return objects.GuardedWrites(ops, t.registerOptions(nil))
+		if t.parts == nil {
+			return objects.GuardedWrites(ops, t.registerOptions(nil))
+		}
+		// A part of a long trial has only writes, and its witness can have no other samples.
+		r := objects.GuardedWrites(slices.Concat(ops, t.beliefs), t.registerOptions(nil))
+		r.Bad = slices.DeleteFunc(r.Bad, func(i int) bool { return i >= len(ops) })
+		return r
 	})
 	c := all.checkFromResult(got)
 	c.Name = "fenced"

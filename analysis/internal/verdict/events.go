@@ -52,6 +52,11 @@ func (t *trial) checkEvents(g *eventGuarantee) Check {
 	}
 	c := Check{Name: g.name, Verdict: VerdictOK}
 	c.Why = fmt.Sprintf("%s of %s %s", humanize.Count(events, "event"), humanize.Count(len(h.Watchers), "watcher"), g.holds)
+	var unfinished *watches.Watcher
+	var silently bool
+	if g.anomaly == AnomalyMissedEvent && h.Unreadable == nil {
+		unfinished, silently = h.Unfinished()
+	}
 	switch {
 	case h.Unreadable != nil:
 		c.Verdict, c.Why = VerdictUnknown, "the history could not be read: "+h.Unreadable.Error()
@@ -61,11 +66,13 @@ func (t *trial) checkEvents(g *eventGuarantee) Check {
 		c.Verdict, c.Why = VerdictNA, "not claimed: its watchers read the current value, which they may have read before"
 	case len(g.breaches) > 0:
 		t.addBreach(&c, g)
-	case g.anomaly == AnomalyMissedEvent && h.Stalled() != nil:
+	case silently:
 		c.Verdict = VerdictUnknown
-		c.Why = fmt.Sprintf("the watcher on %s had no error at the end, but still lacked the last writes, whose events may be late or lost", t.NodeName(h.Stalled().Node))
+		c.Why = fmt.Sprintf("the watcher on %s had no error at the end, but still lacked the last writes, whose events may be late or lost", t.NodeName(unfinished.Node))
 	case events == 0:
 		c.Verdict, c.Why = VerdictNA, "no event was delivered, so there was nothing to check"
+	case unfinished != nil:
+		c.Why += fmt.Sprintf(", up to the error after which the watcher on %s never resumed", t.NodeName(unfinished.Node))
 	}
 	return c
 }

@@ -129,18 +129,28 @@ func (h *History) complete(w *Watcher, has func(x *write, by *entry) bool) (foun
 	return found
 }
 
-// Stalled returns a watcher whose stream was open at the end, but had not delivered the first marker that followed
-// the load. No server bounds the delay of an event, so that proves no loss. It returns nil if there is none.
-func (h *History) Stalled() *Watcher {
-	marker := slices.IndexFunc(h.changes, func(x *write) bool { return x.Class == bench.Delivery && x.Outcome == bench.OK })
-	if marker < 0 {
-		return nil
-	}
-	passes := func(e entry) bool { return e.through >= h.changes[marker].revision }
-	for _, w := range h.Watchers {
-		if open := !w.entries[len(w.entries)-1].isFailure(); open && !slices.ContainsFunc(w.entries, passes) {
-			return w
+// Unfinished returns a watcher that lacked the last changes of the load after the markers that followed it, or nil. No
+// server bounds the delay of an event, so that proves no loss. It prefers one whose stream was open, and so hid that.
+func (h *History) Unfinished() (w *Watcher, open bool) {
+	for _, candidate := range h.Watchers {
+		if !h.lacksTheEnd(candidate) {
+			continue
 		}
+		if !candidate.entries[len(candidate.entries)-1].isFailure() {
+			return candidate, true
+		}
+		w = cmp.Or(w, candidate)
 	}
-	return nil
+	return w, false
 }
+
+func (h *History) lacksTheEnd(w *Watcher) bool {
+	marker := slices.IndexFunc(h.changes, func(x *write) bool { return isMarker(&x.Sample) && x.Outcome == bench.OK })
+	if marker >= 0 {
+		return !slices.ContainsFunc(w.entries, func(e entry) bool { return e.through >= h.changes[marker].revision })
+	}
+	// No marker was acknowledged, but the watchers had all the time in which they were tried.
+	return h.hasMarkers && slices.ContainsFunc(h.changes, func(x *write) bool { return !isMarker(&x.Sample) && w.has[x.index] == bench.Never })
+}
+
+func isMarker(s *bench.Sample) bool { return s.Kind == bench.Write && s.Class == bench.Delivery }

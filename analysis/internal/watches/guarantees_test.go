@@ -189,8 +189,9 @@ func TestSkippedValuesBreachOnlyTheStrongerLevel(t *testing.T) {
 func TestWatcherWithoutTheLastEvents(t *testing.T) {
 	for name, c := range map[string]struct {
 		failed bool
+		marker bench.Outcome
 		want   int
-	}{"its stream is open": {false, 1}, "it has got an error": {true, 0}} {
+	}{"its stream is open": {false, bench.OK, 1}, "the marker was rejected": {false, bench.Rejected, 1}, "it has got an error": {true, bench.OK, 0}} {
 		s := steady(100, func(node int, at time.Duration) time.Duration {
 			if node == 1 && at > 200*ms {
 				return bench.Never
@@ -198,6 +199,11 @@ func TestWatcherWithoutTheLastEvents(t *testing.T) {
 			return at
 		})
 		s.writes[99].Class = bench.Delivery // the marker
+		if s.writes[99].Outcome = c.marker; c.marker != bench.OK {
+			for node, got := range s.watchers {
+				s.watchers[node] = slices.DeleteFunc(got, func(e bench.Sample) bool { return e.Result == s.writes[99].Arg })
+			}
+		}
 		if c.failed {
 			s.state(1, time.Second, bench.Unknown, 0)
 		}

@@ -18,9 +18,10 @@ import (
 type History struct {
 	Watchers []*Watcher // in the order of their nodes
 
-	writes  []write
-	byValue map[uint64]*write
-	changes []*write // the writes that are known to have taken effect, by revision
+	writes     []write
+	byValue    map[uint64]*write
+	changes    []*write // the writes that are known to have taken effect, by revision
+	hasMarkers bool     // some were sent, whatever became of them
 }
 
 // A write is one that took effect, or may have.
@@ -111,6 +112,7 @@ func (h *History) readWatchers(samples iter.Seq[*bench.Sample]) (keys uint64) {
 
 func (h *History) readWrites(samples iter.Seq[*bench.Sample], keys uint64) {
 	for s := range samples {
+		h.hasMarkers = h.hasMarkers || isMarker(s)
 		switch {
 		case s.Kind != bench.Write || s.Key >= keys:
 		case s.Outcome == bench.OK:

@@ -79,7 +79,7 @@ func (t *tenure) hold(alive context.Context) {
 		}
 		// A pause can begin between the check of the lease and the write that relies on it.
 		if now.resumptions != before.resumptions && t.all.believes(t) {
-			t.writeUnprompted(ctx)
+			writes.Go(func() { t.writeUnprompted(alive) }) // it is sent even if the lease turns out to be lost
 		}
 		before = now
 		state := t.candidate.State()

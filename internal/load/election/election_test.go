@@ -16,6 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/bench"
+	"nines/internal/base/sleep"
 	"nines/internal/measurement/belief"
 )
 
@@ -121,15 +122,13 @@ func (c *fakeCandidate) Campaign(ctx context.Context) (_ uint64, err error) {
 }
 
 func (c *fakeCandidate) renew(ctx context.Context) {
-	defer close(c.lost)
-	for renewed := time.Now(); time.Since(renewed) < lease; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(renewal):
-		}
+	lose := sync.OnceFunc(func() { close(c.lost) })
+	defer lose()
+	expiry := time.AfterFunc(lease, lose)
+	defer expiry.Stop()
+	for sleep.For(ctx, renewal) {
 		if alive, err := c.send(ctx, "renew"); alive != 0 {
-			renewed = time.Now()
+			expiry.Reset(lease)
 		} else if err == nil {
 			return
 		}
@@ -225,6 +224,15 @@ func impair(t *testing.T, inject func(*Contenders, string) func(), length time.D
 	return o
 }
 
+// pauseAndIsolate heals the isolation 5 s after the pause.
+func pauseAndIsolate(c *Contenders, name string) func() {
+	resume, reconnect := c.Pause(name), c.Isolate(name)
+	return func() {
+		resume()
+		time.AfterFunc(5*time.Second, reconnect)
+	}
+}
+
 func TestFaultsOfTheHolder(t *testing.T) {
 	const s = time.Second
 	for name, c := range map[string]struct {
@@ -235,12 +243,13 @@ func TestFaultsOfTheHolder(t *testing.T) {
 		fenced   int
 		downtime time.Duration
 	}{
-		"crash":           {inject: (*Contenders).Crash, length: 20 * s, believes: s, replaced: true, downtime: 8 * s},
-		"quick restart":   {inject: (*Contenders).Crash, length: s, believes: s, replaced: true, downtime: 8 * s},
-		"long pause":      {inject: (*Contenders).Pause, length: 14 * s, believes: 15 * s, replaced: true, fenced: 1, downtime: 8 * s},
-		"short pause":     {inject: (*Contenders).Pause, length: 4 * s, believes: 30 * s, downtime: 4 * s},
-		"long isolation":  {inject: (*Contenders).Isolate, length: 20 * s, believes: 12 * s, replaced: true, downtime: 8 * s},
-		"short isolation": {inject: (*Contenders).Isolate, length: 4 * s, believes: 30 * s, downtime: 4 * s},
+		"crash":                    {inject: (*Contenders).Crash, length: 20 * s, believes: s, replaced: true, downtime: 8 * s},
+		"quick restart":            {inject: (*Contenders).Crash, length: s, believes: s, replaced: true, downtime: 8 * s},
+		"long pause":               {inject: (*Contenders).Pause, length: 14 * s, believes: 15 * s, replaced: true, fenced: 1, downtime: 8 * s},
+		"short pause":              {inject: (*Contenders).Pause, length: 4 * s, believes: 30 * s, downtime: 4 * s},
+		"isolated when it resumes": {inject: pauseAndIsolate, length: 14 * s, believes: 15 * s, replaced: true, downtime: 8 * s},
+		"long isolation":           {inject: (*Contenders).Isolate, length: 20 * s, believes: lease, replaced: true, downtime: 8 * s},
+		"short isolation":          {inject: (*Contenders).Isolate, length: 4 * s, believes: 30 * s, downtime: 4 * s},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

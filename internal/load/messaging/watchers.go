@@ -98,6 +98,7 @@ type watcher struct {
 	after   uint64        // the highest revision that it has, after which it resumes; 0 if it must read the state
 	latest  time.Duration // of its last sample
 	through atomic.Uint64 // it has all changes up to this revision
+	broken  atomic.Bool   // its last sample is a failure
 }
 
 // run watches until ctx is done. It returns an error only if the client cannot watch at all.
@@ -152,6 +153,7 @@ func (w *watcher) record(s bench.Sample) {
 	w.latest = max(time.Since(w.of.base), w.latest+1)
 	s.Due, s.Sent, s.Done = w.latest, w.latest, w.latest
 	s.Session, s.Node, s.Class, s.Tries = w.id, uint16(w.node), bench.Delivery, 1
+	w.broken.Store(s.Outcome != bench.OK)
 	w.of.add(s)
 }
 
@@ -159,5 +161,6 @@ func (w *watcher) record(s bench.Sample) {
 func (w *watcher) awaits(revision uint64) bool {
 	nodes, inspectable := w.of.cluster.(bench.Inspector)
 	down := inspectable && !nodes.Status(w.of.cluster.Nodes()[w.node]).Up
-	return !down && w.through.Load() < revision
+	hopeless := down && w.broken.Load() // a node that serves its watcher can miss a status request
+	return !hopeless && w.through.Load() < revision
 }

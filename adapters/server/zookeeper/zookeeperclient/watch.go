@@ -46,9 +46,11 @@ func (s *session) Watch(ctx context.Context, keys, _ uint64, to messaging.Stream
 			return context.Cause(ctx)
 		}
 	}
-	to.Started(0)
 	var newest uint64
-	for {
+	for reads := uint64(0); ; reads++ {
+		if reads == keys { // until every key has a watch, the watcher knows that it is behind
+			to.Started(0)
+		}
 		key, err := w.next(ctx)
 		if err != nil {
 			return err
