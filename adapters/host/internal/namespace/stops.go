@@ -39,10 +39,12 @@ func (s *stops) add(pid int, why stopReason) {
 func (s *stops) remove(pid int, why stopReason) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.reasons[pid] &^= why; s.reasons[pid] == 0 {
-		delete(s.reasons, pid)
-		_ = syscall.Kill(pid, syscall.SIGCONT) // the process may have exited already
+	if others := s.reasons[pid] &^ why; others != 0 {
+		s.reasons[pid] = others
+		return
 	}
+	delete(s.reasons, pid)
+	_ = syscall.Kill(pid, syscall.SIGCONT) // the process may have exited already
 }
 
 // forget drops a reason without a signal, for processes that have exited and whose PIDs may be reused.
