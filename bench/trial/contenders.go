@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/chaos"
 	"nines/internal/base/recordvalues"
 )
 
-// Contenders are the instances of an application that compete for a lock. Each fault returns the function that heals
-// it. Faults may overlap, and are then cumulative.
+// Contenders are the instances of an application that compete for a lock.
 type Contenders interface {
 	// Start waits at most for the timeout until a contender holds the lock. Stop must follow, even if it fails.
 	Start(ctx context.Context, c bench.Cluster, sessions *atomic.Uint64, timeout time.Duration) error
@@ -20,11 +20,7 @@ type Contenders interface {
 	Recorder(base time.Time, to bench.Recorder) bench.Recorder
 	Stop() error
 
-	// Holder returns the contender that holds the lock now, or "" if none does.
-	Holder() string
-	Crash(name string) (restart func())
-	Pause(name string) (resume func())
-	Isolate(name string) (reconnect func())
+	chaos.Contenders
 }
 
 // startContenders elects the first holder, if the trial has contenders. The caller must call stop with the trial's error.

@@ -44,12 +44,6 @@ func Of(t *record.Trial) *Record {
 	if !t.Kind().ElectsHolder() {
 		return nil
 	}
-	var samples []bench.Sample
-	for s := range t.Each {
-		if belief.Recorded(s) {
-			samples = append(samples, *s)
-		}
-	}
 	var faults []faultpart.Part
 	for i := range t.Spans {
 		for _, p := range faultrecord.Parts(&t.Spans[i].Interval) {
@@ -58,7 +52,7 @@ func Of(t *record.Trial) *Record {
 			}
 		}
 	}
-	r := newRecord(belief.Periods(samples), faults)
+	r := newRecord(belief.Periods(t.BeliefSamples()), faults)
 	r.faultsUnknown = t.Kind().IsImported() && len(t.Spans) == 0
 	return r
 }

@@ -10,6 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/recordvalues"
+	"nines/internal/measurement/belief"
 	"nines/internal/measurement/nodestate"
 	"nines/internal/measurement/trialkind"
 	"nines/results"
@@ -89,6 +90,19 @@ func (t *Trial) IsProbe(s *bench.Sample) bool {
 func UsesTraffic(f *results.Facts) bool {
 	kind := trialkind.Of(f)
 	return kind.OutagesFromWorkload() && kind.HasTimes()
+}
+
+// BeliefSamples copies the samples that begin and end the contenders' beliefs. It is nil unless the trial is an election.
+func (t *Trial) BeliefSamples() (all []bench.Sample) {
+	if !t.Kind().ElectsHolder() {
+		return nil
+	}
+	for s := range t.Each {
+		if belief.Recorded(s) {
+			all = append(all, *s)
+		}
+	}
+	return all
 }
 
 // IsRequest reports whether s was scheduled as a request, unlike what consumers and contenders do on their own.

@@ -8,7 +8,6 @@ import (
 	"nines/analysis/objects"
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/belief"
 )
 
 // overlapWaiver is why two holders at once are no violation in an election.
@@ -67,17 +66,4 @@ func (t *trial) checkSingleHolder(registers) Check {
 		c.Why = "no two contenders believed at once that they held the lock"
 	}
 	return c
-}
-
-// recordedBeliefs copies the samples that begin and end the contenders' beliefs.
-func (t *trial) recordedBeliefs() (all []bench.Sample) {
-	if !t.Kind().ElectsHolder() {
-		return nil
-	}
-	for s := range t.Each {
-		if belief.Recorded(s) {
-			all = append(all, *s)
-		}
-	}
-	return all
 }

@@ -28,13 +28,13 @@ type trial struct {
 	events      *loss.EventHistory   // nil unless the workload is watchers
 	causeOfLoss func(write *bench.Sample) *record.Span
 	firstWrites map[record.LeaderTerm]time.Duration // see firstWritesOfLeaders
-	beliefs     []bench.Sample                      // see recordedBeliefs
+	beliefs     []bench.Sample                      // see [record.Trial.BeliefSamples]
 	parts       *parts                              // all operations of a long trial; nil if Samples has them
 }
 
 func newTrial(recorded *loss.Fates) *trial {
 	t := &trial{Trial: *recorded.Trial, messages: recorded.Messages, events: recorded.WatchEvents, causeOfLoss: recorded.Cause}
-	t.beliefs = t.recordedBeliefs()
+	t.beliefs = t.BeliefSamples()
 	if t.events != nil || t.beliefs != nil {
 		t.Samples = slices.DeleteFunc(slices.Clone(t.Samples), func(s bench.Sample) bool { return !isOnKeys(&s) })
 	}

@@ -173,7 +173,6 @@ func (c *candidate) Write(ctx context.Context, op *bench.Op) (election.Written, 
 
 // guardedSet writes a znode in a transaction that first checks the claim. It creates the znode if necessary.
 func (c *candidate) guardedSet(ctx context.Context, path string, value []byte) (zxid uint64, err error) {
-	const anyVersion = -1
 	anyone := zk.WorldACL(zk.PermAll)
 	check := &zk.CheckVersionRequest{Path: c.claim, Version: anyVersion}
 	set := &zk.SetDataRequest{Path: path, Data: value, Version: anyVersion}
@@ -189,8 +188,8 @@ func (c *candidate) guardedSet(ctx context.Context, path string, value []byte) (
 		case errors.Is(err, zk.ErrNodeExists):
 			ops = []any{check, set}
 		case errors.Is(err, zk.ErrNoNode):
-			if _, err := c.conn.Create(c.parent, nil, 0, anyone); err != nil && !errors.Is(err, zk.ErrNodeExists) {
-				return 0, fmt.Errorf("create the parent znode %s: %w", c.parent, err)
+			if err := createParent(c.conn, c.parent); err != nil {
+				return 0, err
 			}
 			ops = []any{check, &zk.CreateRequest{Path: path, Acl: anyone}, set}
 		default:

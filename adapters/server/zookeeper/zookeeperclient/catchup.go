@@ -19,7 +19,6 @@ func (s *Server) catchUp(c *zk.Conn, path string) error {
 	if s.ReadOnly { // there are no writes to wait for
 		return nil
 	}
-	const anyVersion = -1
 	if _, err := c.Multi(&zk.CheckVersionRequest{Path: path, Version: anyVersion}); err != nil && !errors.Is(err, zk.ErrNoNode) {
 		return fmt.Errorf("wait for earlier writes: %w", err)
 	}

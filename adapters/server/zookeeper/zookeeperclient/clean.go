@@ -40,7 +40,6 @@ func (s *Server) remove(c *zk.Conn, parent string) error {
 	if err := s.catchUp(c, parent); err != nil { // a server that lags may not have the znode yet
 		return err
 	}
-	const anyVersion = -1
 	for {
 		names, _, err := c.Children(parent)
 		if err == nil && len(names) == 0 {

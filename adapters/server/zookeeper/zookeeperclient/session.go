@@ -98,6 +98,9 @@ func (s *session) perform(op *bench.Op) (r bench.Reply, err error) {
 // absent is the version of a znode that does not exist.
 const absent = -1
 
+// anyVersion makes a request apply to whichever version a znode has.
+const anyVersion = -1
+
 func (s *session) read(path string, synced bool) (bench.Reply, int32, error) {
 	if synced {
 		if _, err := s.conn.Sync(path); err != nil {
@@ -121,19 +124,26 @@ func (s *session) create(path string, v []byte) error {
 	if !errors.Is(err, zk.ErrNoNode) || s.server.removed.Load() {
 		return err
 	}
-	if _, err := s.conn.Create(s.parent, nil, 0, all); err != nil && !errors.Is(err, zk.ErrNodeExists) {
-		return fmt.Errorf("create the parent znode %s: %w", s.parent, err)
+	if err := createParent(s.conn.Conn, s.parent); err != nil {
+		return err
 	}
 	_, err = s.conn.Create(path, v, 0, all)
 	return err
+}
+
+// createParent creates the parent znode of the keys, unless it exists.
+func createParent(c *zk.Conn, parent string) error {
+	if _, err := c.Create(parent, nil, 0, zk.WorldACL(zk.PermAll)); err != nil && !errors.Is(err, zk.ErrNodeExists) {
+		return fmt.Errorf("create the parent znode %s: %w", parent, err)
+	}
+	return nil
 }
 
 // write sets the value of a znode or creates it. It retries after ErrNoNode and ErrNodeExists, which
 // have no effect.
 func (s *session) write(path string, v []byte) (r bench.Reply, err error) {
 	for {
-		const any = -1
-		stat, err := s.conn.Set(path, v, any)
+		stat, err := s.conn.Set(path, v, anyVersion)
 		if err == nil && s.server.revisions {
 			r.Value = uint64(stat.Mzxid)
 		}
