@@ -22,7 +22,7 @@ type Command struct {
 // Help returns the details for nines report --help.
 func (*Command) Help() string {
 	return "Recomputes all metrics and verdicts from the recorded files, and rewrites the report. No trial is run. It also recovers a watch that was killed or ran out of disk space. The exit code reflects the recorded results.\n\n" +
-		"With --figure, it writes one chart for a paper instead of the report, and exits with 0 if it could. See docs/figures.md." +
+		"With --figure, it writes one chart for a paper instead of the report, and exits with 0 if it could. See docs/guides/read-a-report.md." +
 		cmdline.Examples(
 			"nines report results/quickstart-20260101-120000",
 			"nines report results/quickstart-20260101-120000 --tables",
