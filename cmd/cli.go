@@ -28,6 +28,7 @@ import (
 	initcmd "nines/cmd/internal/init"
 	"nines/cmd/internal/k8s"
 	"nines/cmd/internal/list"
+	"nines/cmd/internal/merge"
 	"nines/cmd/internal/project"
 	"nines/cmd/internal/report"
 	"nines/cmd/internal/run"
@@ -50,6 +51,7 @@ type cli struct {
 	Claims    claims.Command    `cmd:"" group:"Measure:" help:"Test claims about systems against measurements."`
 
 	Report  report.Command  `cmd:"" group:"Analyze results:" help:"Regenerate the report of a results directory."`
+	Merge   merge.Command   `cmd:"" group:"Analyze results:" help:"Merge the slices of a run that was split among machines."`
 	Compare compare.Command `cmd:"" group:"Analyze results:" help:"Compare two runs, or the systems in one run."`
 	Project project.Command `cmd:"" group:"Analyze results:" help:"Project yearly availability from downtime and fault rates."`
 	Analyze analyze.Command `cmd:"" group:"Analyze results:" help:"Analyze a request log or a history from another tool."`

@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/overrides"
 	"nines/cmd/internal/runner"
+	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 )
 
@@ -19,6 +20,17 @@ type ThresholdFlags struct {
 	Threshold []string `sep:"none" placeholder:"EXPR" group:"Thresholds and CI:" help:"Exit with code 1 unless this holds in every trial and fault injection, such as 'write_downtime < 5s', 'error_rate < 1%' or 'lost_writes = 0' (see: nines list metrics). May be repeated."`
 	JUnit     string   `name:"junit" predictor:"file" placeholder:"FILE" group:"Thresholds and CI:" help:"Write thresholds, consistency verdicts and validity checks as JUnit XML, even if the command fails."`
 	PartialViewFlag
+}
+
+// RunThresholdFlags are the further threshold flags of the commands that produce a run.
+type RunThresholdFlags struct {
+	Baseline string   `predictor:"directory" placeholder:"DIR" group:"Thresholds and CI:" help:"Results of an earlier run, for thresholds such as 'latency_p99 < baseline + 10%'."`
+	FailOn   []string `sep:"none" placeholder:"LIMIT" group:"Thresholds and CI:" help:"Older form of --threshold. Despite its name it states what must hold, such as 'write_downtime < 5s', and it applies to the median of the trials or fault injections. May be repeated."`
+}
+
+// SliceFlag makes a command do one slice of its work.
+type SliceFlag struct {
+	Slice slicing.Slice `placeholder:"I/N" group:"Many machines:" help:"Do only slice I of N, such as 2/6. Run the same command for the other slices on other machines, and combine the results with nines merge."`
 }
 
 // PartialViewFlag belongs to every command in which a threshold can pass.

@@ -44,10 +44,9 @@ type Command struct {
 	PodFlags
 	cmdline.Safeguards
 	cmdline.ThresholdFlags
-	Baseline string   `predictor:"directory" placeholder:"DIR" group:"Thresholds and CI:" help:"Results of an earlier run, for thresholds such as 'latency_p99 < baseline + 10%'."`
-	FailOn   []string `sep:"none" placeholder:"LIMIT" group:"Thresholds and CI:" help:"Older form of --threshold. Despite its name it states what must hold, such as 'write_downtime < 5s', and it applies to the median of the trials or fault injections. May be repeated."`
-	Out      string   `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/SCENARIO-TIME."`
-	Live     bool     `group:"Output:" help:"Serve a live report on loopback during the run. The URL is printed at the start."`
+	cmdline.RunThresholdFlags
+	Out  string `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/SCENARIO-TIME."`
+	Live bool   `group:"Output:" help:"Serve a live report on loopback during the run. The URL is printed at the start."`
 	cmdline.MetricsFlags
 	cmdline.Output
 

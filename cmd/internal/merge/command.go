@@ -1,0 +1,67 @@
+// Package merge implements nines merge, which finds slices and passes them to the command that made them.
+package merge
+
+import (
+	"context"
+	"fmt"
+
+	"nines/cmd/internal/cmdline"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/sliceset"
+	"nines/cmd/internal/thresholdreport"
+	"nines/internal/run/assembly"
+)
+
+// Command is nines merge, with its flags.
+type Command struct {
+	Dirs []string `arg:"" name:"dir" predictor:"directory" help:"Results directories of slices, or directories that contain them."`
+	cmdline.ThresholdFlags
+	cmdline.RunThresholdFlags
+	Out string `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Directory for the merged results. It must be new or empty, or hold an earlier merge of these slices. Default: results/merged-TIME."`
+	cmdline.Output
+}
+
+// Help returns the details for nines merge --help.
+func (*Command) Help() string {
+	return "Merges the results that nines run, scorecard or explore recorded with --slice I/N into one ordinary results directory, " +
+		"and reports it as that command would. The slices must have the same build, scenario and N. They are not changed.\n\n" +
+		"If a slice is missing or incomplete, merge reports the rest and prints the command that completes it. Then merge again." +
+		cmdline.Examples(
+			"nines merge slice-1 slice-2 slice-3 --out merged",
+			"nines merge artifacts --out merged --threshold 'write_downtime < 5s' --junit junit.xml",
+		) +
+		cmdline.ExitCodes(cmdline.Codes{
+			exit.Violation:   "A consistency violation, a breached threshold or a finding, even if a slice is missing.",
+			exit.Usage:       "Invalid input, slices that do not belong together, or the output cannot be written.",
+			exit.Invalid:     "A missing or incomplete slice, an invalid trial, or an inconclusive verdict or threshold.",
+			exit.Interrupted: cmdline.Interrupted,
+		})
+}
+
+// Run implements the command.
+func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
+	set, notFound := sliceset.Find(c.Dirs)
+	if notFound == nil && c.JUnit != "" {
+		if err := set.CheckOutside(c.JUnit); err != nil {
+			return exit.BadInput(fmt.Errorf("--junit: %w", err))
+		}
+	}
+	o := thresholdreport.Options{
+		Command: "nines merge", Thresholds: c.Threshold, FailOn: c.FailOn, Baseline: c.Baseline,
+		JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, AcceptPartialView: c.AcceptPartialView,
+	}
+	return thresholdreport.RunInterruptible(ctx, t.Err, o, func(checks *thresholdreport.Checks) error {
+		if notFound != nil { // returned here, so that the JUnit file has it
+			return notFound
+		}
+		return merge(ctx, t, sliceset.Request{Set: set, Out: c.Out, Output: c.Output.Mode(), Checks: checks, Outside: outside})
+	})
+}
+
+func merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
+	switch r.Kind {
+	default:
+		return fmt.Errorf("no command merges directories that have a %s", r.Kind)
+	}
+}

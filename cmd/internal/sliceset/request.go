@@ -1,0 +1,16 @@
+package sliceset
+
+import (
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/thresholdreport"
+	"nines/internal/run/assembly"
+)
+
+// A Request is what nines merge passes to the command whose slices it has found.
+type Request struct {
+	*Set
+	Out     string // the argument for [Set.OpenOut]
+	Output  console.Mode
+	Checks  *thresholdreport.Checks
+	Outside assembly.Outside
+}
