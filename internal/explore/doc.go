@@ -56,6 +56,13 @@
 // faults, settings and nodes, and shortens the trial, as long as the same check finds the same anomaly. Unless the seed
 // fixes the history, each candidate must show it twice. The rarer the symptom, the more attempts a candidate gets.
 //
+// # Slices
+//
+// A plan depends only on the seed, the trial's number and the time scale, so slices divide the numbers. Until
+// a slice has confirmed a finding, it runs exactly the whole search's trials with those numbers. Afterwards it avoids what
+// it has found itself, as described above, and so may run other plans than the whole search would, but still none of
+// another slice. A slice that has to measure the time scale does so alone.
+//
 // # When a trial ends
 //
 // With regression.linger, a trial shortens these waits once every fault has been injected:

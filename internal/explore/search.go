@@ -12,6 +12,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"nines/internal/base/slicing"
 )
 
 // The files of a finding, below its directory.
@@ -22,6 +24,9 @@ const (
 
 // notStartedDir is the results directory of the last trial whose cluster did not start.
 const notStartedDir = "not-started"
+
+// seeDir introduces the path of that directory at the end of [State.NotRun].
+const seeDir = " (see "
 
 // A Search runs random trials of a space, and shrinks what they find. It counts trials in the order of their numbers, so
 // its first finding does not depend on how many run at once.
@@ -34,6 +39,8 @@ type Search struct {
 	Budget, ShrinkBudget time.Duration
 	Trials               uint64
 	First                bool
+	// Slice, if not zero, leaves the other trials to other slices. Trials counts those too.
+	Slice slicing.Slice
 	// Changed, if set, is called after each trial. found is set if the trial had a new finding, and shrinking
 	// while one is being confirmed or shrunk. Calls do not overlap, and must not retain the state.
 	Changed func(s *State, found, shrinking *Finding)
@@ -113,7 +120,7 @@ func (s *Search) timeLeft() time.Duration { return s.Budget + s.State.Shrinking 
 
 func (s *Search) hasTrialsLeft() bool { return len(s.State.Pending) > 0 || s.mayStartAnother() }
 
-func (s *Search) mayStartAnother() bool { return s.Trials == 0 || s.State.Started < s.Trials }
+func (s *Search) mayStartAnother() bool { return s.Trials == 0 || s.nextTrial() <= s.Trials }
 
 // forAtMost ends an activity when its time is over, which is no error.
 func forAtMost(ctx context.Context, limit time.Duration, activity func(context.Context) error) error {
@@ -142,8 +149,7 @@ func (s *Search) find(ctx context.Context) error {
 		case suspected || !s.mayStartAnother():
 			return nil
 		default:
-			s.State.Started++
-			n, s.State.Pending = s.State.Started, append(s.State.Pending, s.State.Started)
+			n = s.startTrial()
 		}
 		known, p := s.State.knownKinds(), s.plan(n)
 		return func(ctx context.Context) error {
@@ -262,7 +268,7 @@ func (s *Search) record(n uint64) error {
 	if o.NotRun != "" {
 		st.Coverage.NotRun, st.NotRun = st.Coverage.NotRun+1, o.NotRun
 		if kept := filepath.Join(s.Dir, notStartedDir); os.RemoveAll(kept) == nil && os.Rename(j.Keep, kept) == nil { // a trial in memory has no files
-			st.NotRun += " (see " + kept + ")"
+			st.NotRun += seeDir + kept + ")"
 		}
 		const attempts = 4 // one size or workload may fail where the others run
 		if st.Coverage.Trials == 0 && st.Coverage.NotRun >= max(attempts, s.Runner.Parallel()+1) {
@@ -291,6 +297,7 @@ func (s *Search) record(n uint64) error {
 			s.fresh = append(s.fresh, found)
 		}
 	}
+	s.noteForMerge(o, found)
 	s.changed(found, nil)
 	return nil
 }

@@ -23,6 +23,8 @@ type Finding struct {
 	Deterministic bool `json:"deterministic"`
 	// VariesSeed means that each repetition has the next seed, because that shows the symptom more often.
 	VariesSeed bool `json:"varies_seed,omitempty"`
+	// Beside has the other symptoms of the trial that found it. Only a slice records them.
+	Beside []Symptom `json:"beside,omitempty"`
 }
 
 // State is the progress of a search, from which it can resume.
@@ -39,6 +41,15 @@ type State struct {
 	Findings     []*Finding    `json:"findings"`               // including those of the class Allowed
 	NotRun       string        `json:"not_run,omitempty"`      // why the last such trial did not run
 	Inconclusive string        `json:"inconclusive,omitempty"` // why the last such trial reached no verdict
+
+	// Symptoms counts, by kind, the trials of a slice that had a symptom, also if it was no finding of that slice.
+	Symptoms map[string]int `json:"symptoms,omitempty"`
+	// StartedBySlice is, in a merged search, how many trials each slice had started.
+	StartedBySlice []uint64 `json:"started_by_slice,omitempty"`
+	// OtherTimeScales has, in a merged search, what slices measured instead of TimeScale.
+	OtherTimeScales []time.Duration `json:"other_time_scales_ns,omitempty"`
+	// Latest is the highest number of a trial that a slice has started, or a merged search since it was merged.
+	Latest uint64 `json:"latest,omitempty"`
 }
 
 // Violations returns the findings, without those that the system allows.

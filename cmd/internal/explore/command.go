@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -33,7 +34,7 @@ type Command struct {
 
 	For        *string     `placeholder:"TIME" group:"Search:" help:"How long to search, shared equally by the systems. Default: 1m for in-process systems, and otherwise 10m."`
 	Shrink     *string     `placeholder:"TIME" group:"Search:" help:"How long the findings of each system may be shrunk, in addition to --for. 0 turns shrinking off. Default: 2m for in-process systems, and otherwise 15m. With --for, at most half of the search time, or for in-process systems all of it, up to 1m."`
-	Trials     uint64      `placeholder:"N" group:"Search:" help:"Also stop after N trials of each system."`
+	Trials     uint64      `placeholder:"N" group:"Search:" help:"Also stop after N trials of each system. Slices divide these among them."`
 	First      bool        `group:"Search:" help:"Stop after the first finding of each system that a repetition confirms."`
 	SafetyOnly bool        `group:"Search:" help:"Look only for broken guarantees. A lack of progress or a failing node is then no finding."`
 	Seed       *string     `placeholder:"N" group:"Search:" help:"Random seed. Searches with different seeds run different trials. Default: 1."`
@@ -45,6 +46,8 @@ type Command struct {
 	Jobs       runner.Jobs `placeholder:"N|auto" group:"Search:" help:"Run up to N trials at once. Default: auto, as many as the machine has capacity for."`
 	Resume     string      `predictor:"directory" placeholder:"DIR" group:"Search:" help:"Continue the search in DIR for the rest of its time, or for the time of --for."`
 	Plain      bool        `hidden:"" help:"Inject uniformly random faults under a constant load, as the baseline of the benchmarks."`
+
+	cmdline.SliceFlag
 
 	Out    string `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Directory for the findings, which must be new or empty. Default: results/explore-TIME."`
 	JUnit  string `name:"junit" predictor:"file" placeholder:"FILE" group:"Output:" help:"Write the findings as JUnit XML."`
@@ -58,7 +61,8 @@ func (*Command) Help() string {
 	return "Runs random fault schedules on many fresh clusters on this machine. A finding is a broken guarantee, a healthy majority that " +
 		"makes no progress, a cluster that does not recover, or a node that fails by itself. Each is shrunk to a small scenario file that " +
 		"nines run executes as a regression test.\n\n" +
-		"Ctrl-C reports the findings so far, and --resume continues." +
+		"Ctrl-C reports the findings so far, and --resume continues.\n\n" +
+		"With --slice, each slice runs other trials, and has the whole time of --for. The same command with the same --out continues a slice." +
 		cmdline.Examples(
 			"nines explore --systems broken-quorum --first",
 			"nines explore --systems etcd --for 10m --exclude stall",
@@ -129,7 +133,41 @@ func (c *Command) request(secrets *redact.Secrets, outside assembly.Outside) (r 
 	}
 	r.Budget = cmp.Or(r.More, r.Budget) / time.Duration(len(systems))
 	r.Only, r.Include, r.Exclude, r.Plain, r.Trials, r.First = c.Faults, c.Include, c.Exclude, c.Plain, c.Trials, c.First
+	r.Slice = c.Slice
+	r.Command = overrides.CommandLine(secrets, []string{outside.Binary(), "explore"}, run.Changes(), c.Set)
+	r.Command = append(r.Command, c.searchFlags()...)
 	return r, nil
+}
+
+// searchFlags returns the given flags that define the search, other than those for the fields of its scenario.
+func (c *Command) searchFlags() (words []string) {
+	add := func(flag, value string) {
+		if value != "" {
+			words = append(words, flag, value)
+		}
+	}
+	orEmpty := func(value *string) string { return *cmp.Or(value, new("")) }
+	add("--for", orEmpty(c.For))
+	add("--shrink", orEmpty(c.Shrink))
+	add("--time-scale", orEmpty(c.TimeScale))
+	if c.Trials > 0 {
+		add("--trials", strconv.FormatUint(c.Trials, 10))
+	}
+	add("--faults", strings.Join(c.Faults, ","))
+	add("--include", strings.Join(c.Include, ","))
+	add("--exclude", strings.Join(c.Exclude, ","))
+	for _, threshold := range c.Threshold {
+		add("--threshold", threshold)
+	}
+	enable := func(flag string, on bool) {
+		if on {
+			words = append(words, flag)
+		}
+	}
+	enable("--first", c.First)
+	enable("--safety-only", c.SafetyOnly)
+	enable("--plain", c.Plain)
+	return words
 }
 
 func (c *Command) parseTimes(r *Request) (err error) {

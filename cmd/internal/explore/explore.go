@@ -24,6 +24,7 @@ import (
 	"nines/internal/base/recordvalues"
 	"nines/internal/base/redact"
 	"nines/internal/base/shellword"
+	"nines/internal/base/slicing"
 	"nines/internal/explore"
 	"nines/internal/run/assembly"
 	"nines/results"
@@ -38,6 +39,9 @@ type Request struct {
 	// replaces what is left of its time.
 	Resume string
 	More   time.Duration
+
+	Slice   slicing.Slice
+	Command []string // the command line of the whole search, which a slice records
 
 	Out                 string
 	Jobs                runner.Jobs
@@ -72,14 +76,25 @@ func Run(ctx context.Context, t console.Terminal, r Request) error {
 		}
 		return nil
 	}
+	if err := s.beginSlices(); err != nil {
+		return err
+	}
 	failed := s.searchAll(ctx)
-	if s.show.Close(); s.record.started() == 0 {
+	if s.show.Close(); s.record.started() == 0 && !s.record.isEmptySlice() {
 		s.removeIfNew()
 		return cmp.Or(failed, exit.BadInput(errors.New("no trial was started: give the search more time")))
 	}
 	if errors.Is(failed, explore.ErrNotRunning) && len(s.spaces) == 1 {
 		return failed
 	}
+	if failed == nil && ctx.Err() == nil {
+		failed = s.endSlices()
+	}
+	return s.report(ctx, t, failed)
+}
+
+// report writes and prints the results, and returns the error that decides the exit code.
+func (s *session) report(ctx context.Context, t console.Terminal, failed error) error {
 	if err := s.writeReports(); err != nil {
 		return errors.Join(failed, err)
 	}
@@ -96,13 +111,26 @@ func Run(ctx context.Context, t console.Terminal, r Request) error {
 // prepare reads or creates the record, and finds out what each system supports.
 func (s *session) prepare(ctx context.Context) (err error) {
 	if s.Resume == "" {
-		s.record, err = newRecord(s.Scenario, s.Settings)
+		s.record, err = newRecord(s.Request)
 	} else {
 		err = s.reopen(ctx)
 	}
 	if err != nil {
 		return err
 	}
+	if err := s.makeSpaces(); err != nil {
+		return err
+	}
+	switch {
+	case s.Resume != "" || s.DryRun:
+		return nil
+	case !s.Slice.IsZero():
+		return s.openSlice(ctx)
+	}
+	return s.createAndLock(ctx)
+}
+
+func (s *session) makeSpaces() error {
 	for _, y := range s.Scenario.Systems {
 		o := s.record.Settings
 		space, err := explore.NewSpace(explore.Options{
@@ -115,10 +143,11 @@ func (s *session) prepare(ctx context.Context) (err error) {
 		}
 		s.spaces = append(s.spaces, space)
 	}
-	if s.Resume != "" || s.DryRun {
-		return nil
-	}
-	if s.dir, err = create(s.Out); err == nil {
+	return nil
+}
+
+func (s *session) createAndLock(ctx context.Context) (err error) {
+	if s.dir, err = create(s.Out, s.Slice); err == nil {
 		s.lock, err = runner.LockDir(ctx, s.dir, 0, nil)
 	}
 	return err
@@ -137,16 +166,16 @@ func (s *session) reopen(ctx context.Context) (err error) {
 		}
 	}
 	if s.record, err = readRecord(s.dir); err != nil {
+		return exit.BadInput(fmt.Errorf("--resume: %w", err))
+	}
+	if err := s.recall(); err != nil {
 		return err
 	}
-	if s.Scenario, err = scenario.Recall(filepath.Join(s.dir, RecordFile), []byte(s.record.Scenario), thresholdreport.Catalog(s.Outside...)); err != nil {
-		return err
+	if err := s.record.checkSystems(s.Scenario); err != nil {
+		return exit.BadInput(fmt.Errorf("--resume: %w", err))
 	}
-	if err := assembly.CheckDeclared(s.Scenario); err != nil {
-		return exit.BadInput(err)
-	}
-	if len(s.Scenario.Systems) != len(s.record.Searches) {
-		return exit.BadInput(fmt.Errorf("--resume: %s does not have one search for each system", RecordFile))
+	if changes := s.Shrink != nil || s.More > 0; changes && !s.record.Slice.IsZero() { // it still belongs to the other slices
+		s.record.Original = new(s.record.firstSettings())
 	}
 	s.record.Shrink = cmp.Or(s.Shrink, s.record.Shrink)
 	if s.More > 0 {
@@ -157,6 +186,17 @@ func (s *session) reopen(ctx context.Context) (err error) {
 	}
 	s.Scenario, err = credentials.HideInScenario(redact.FromContext(ctx), s.Scenario, assembly.Catalog(s.Outside...))
 	return err
+}
+
+// recall reads the scenario of the record.
+func (s *session) recall() (err error) {
+	if s.Scenario, err = scenario.Recall(filepath.Join(s.dir, RecordFile), []byte(s.record.Scenario), thresholdreport.Catalog(s.Outside...)); err != nil {
+		return err
+	}
+	if err := assembly.CheckDeclared(s.Scenario); err != nil {
+		return exit.BadInput(err)
+	}
+	return nil
 }
 
 func (r *record) started() (trials uint64) {
@@ -183,6 +223,9 @@ func (s *session) dirOf(space *explore.Space) string { return filepath.Join(s.di
 // searchAll goes on to the next system if one does not run.
 func (s *session) searchAll(ctx context.Context) (failed error) {
 	s.show.Line("results: %s", s.dir)
+	if s.record.isEmptySlice() {
+		return nil
+	}
 	var total time.Duration
 	for i := range s.spaces {
 		total += s.timeLeft(&s.record.Searches[i])
@@ -218,7 +261,7 @@ func (s *session) search(ctx context.Context, space *explore.Space, state *explo
 	}
 	search := explore.Search{
 		Space: space, Runner: trials, Dir: s.dirOf(space), State: *state,
-		Budget: s.record.Budget, ShrinkBudget: s.shrinkBudget(space), Trials: s.record.Trials, First: s.record.First,
+		Budget: s.record.Budget, ShrinkBudget: s.shrinkBudget(space), Trials: s.record.Trials, First: s.record.First, Slice: s.record.Slice,
 		Changed: func(now *explore.State, found, shrinking *explore.Finding) {
 			if measuring && now.TimeScale > 0 {
 				s.show.Line("%s: %s", now.System, now.DescribeTimeScale())
@@ -255,8 +298,8 @@ func (s *session) shrinkBudget(space *explore.Space) time.Duration {
 // timeLeft estimates how long a search will go on, without the time of shrinking.
 func (s *session) timeLeft(now *explore.State) time.Duration {
 	left := s.record.Budget - now.Searched()
-	if s.record.Trials > 0 && now.Started > 0 {
-		byTrials := time.Duration(float64(now.Searched()) * (float64(s.record.Trials)/float64(now.Started) - 1))
+	if trials := s.record.ownTrials(); trials > 0 && now.Started > 0 {
+		byTrials := time.Duration(float64(now.Searched()) * (float64(trials)/float64(now.Started) - 1))
 		if s.record.Budget == 0 || byTrials < left {
 			left = byTrials
 		}
@@ -329,7 +372,9 @@ func (s *session) conclusion(ctx context.Context, failed error) error {
 		return failed
 	case slices.ContainsFunc(s.record.Searches, func(s explore.State) bool { return len(s.Violations()) > 0 }):
 		return exit.Status(exit.Violation)
-	case slices.ContainsFunc(s.record.Searches, func(s explore.State) bool { return !s.Conclusive() }):
+	case s.record.isEmptySlice():
+		return nil
+	case s.record.gaps() != nil || slices.ContainsFunc(s.record.Searches, func(s explore.State) bool { return !s.Conclusive() }):
 		return exit.Status(exit.Invalid)
 	}
 	return nil

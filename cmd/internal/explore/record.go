@@ -12,7 +12,9 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
+	"nines/internal/base/slicing"
 	"nines/internal/explore"
+	"nines/internal/measurement/slicerecord"
 	"nines/results"
 )
 
@@ -43,11 +45,24 @@ type record struct {
 	Scenario string           `json:"scenario"`
 	Settings
 	Searches []explore.State `json:"searches"` // one for each system
+
+	// Only slices and merged searches have the other fields.
+	Slice   slicing.Slice        `json:"slice,omitzero"`
+	Command []string             `json:"command,omitempty"`
+	Slices  []slicerecord.Record `json:"slices,omitempty"` // a slice has only its own
+	// Original has the settings with which a slice was started, if --resume has changed them.
+	Original *Settings `json:"original,omitempty"`
+	// Continued means that --resume has made up for the slices that a merged search lacked, or has given it a new budget.
+	Continued bool `json:"continued,omitempty"`
 }
 
-func newRecord(s *scenario.Scenario, settings Settings) (*record, error) {
+func newRecord(request Request) (*record, error) {
+	s := request.Scenario
 	text, err := s.YAML()
-	r := &record{Schema: results.Schema, Versions: results.BuildVersions(), Scenario: string(text), Settings: settings}
+	r := &record{Schema: results.Schema, Versions: results.BuildVersions(), Scenario: string(text), Settings: request.Settings}
+	if slice := request.Slice; !slice.IsZero() {
+		r.Slice, r.Command, r.Slices = slice, slice.Command(request.Command), []slicerecord.Record{{Slice: slice}}
+	}
 	for _, y := range s.Systems {
 		r.Searches = append(r.Searches, explore.State{System: y.Label, Seed: s.Seed})
 	}
@@ -55,9 +70,9 @@ func newRecord(s *scenario.Scenario, settings Settings) (*record, error) {
 }
 
 // create makes the directory of a new search. An empty name selects one below results.
-func create(dir string) (string, error) {
+func create(dir string, slice slicing.Slice) (string, error) {
 	if dir == "" {
-		dir = resultdir.UnusedName(filepath.Join("results", "explore-"+time.Now().Format("20060102-150405")))
+		dir = resultdir.UnusedName(filepath.Join("results", "explore-"+time.Now().Format("20060102-150405")+slice.Suffix()))
 	}
 	if entries, _ := os.ReadDir(dir); len(entries) > 0 { // MkdirAll reports any other problem
 		return "", exit.BadInput(fmt.Errorf("%s is not empty: choose a new directory, or continue a search with --resume", dir))
@@ -74,7 +89,7 @@ func readRecord(dir string) (*record, error) {
 	path := filepath.Join(dir, RecordFile)
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, exit.BadInput(fmt.Errorf("--resume: %s has no %s: want the directory of a search", dir, RecordFile))
+		return nil, fmt.Errorf("%s has no %s: want the directory of a search", dir, RecordFile)
 	}
 	r := new(record)
 	if err == nil {
@@ -86,10 +101,20 @@ func readRecord(dir string) (*record, error) {
 	if err == nil {
 		err = r.checkPaths()
 	}
+	if err == nil && !r.Slice.IsZero() && (len(r.Slices) != 1 || r.Slices[0].Slice != r.Slice) {
+		err = fmt.Errorf("the field slices does not describe slice %s", r.Slice)
+	}
 	if err != nil {
-		return nil, exit.BadInput(fmt.Errorf("--resume: %s: %w", path, err))
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return r, nil
+}
+
+func (r *record) checkSystems(s *scenario.Scenario) error {
+	if len(s.Systems) != len(r.Searches) {
+		return fmt.Errorf("%s does not have one search for each system", RecordFile)
+	}
+	return nil
 }
 
 // checkPaths keeps an edited record from directing the search to files outside its directory.

@@ -36,8 +36,8 @@ func (s *session) describe(space *explore.Space) string {
 	if d := s.shrinkBudget(space); d > 0 {
 		shrinking = " Shrinking may take " + humanize.Span(d) + " more."
 	}
-	return fmt.Sprintf("%s: searching for %s in %s, with the faults %s.%s%s",
-		space.Label, limit, mode, explore.ListKinds(space.Kinds), shrinking, prefixed(" ", space.Omissions()))
+	return fmt.Sprintf("%s: searching for %s in %s, with the faults %s.%s%s%s",
+		space.Label, limit, mode, explore.ListKinds(space.Kinds), describeShare(s.record.Slice, s.record.Trials), shrinking, prefixed(" ", space.Omissions()))
 }
 
 func prefixed(prefix, s string) string {
@@ -49,6 +49,11 @@ func prefixed(prefix, s string) string {
 
 // summarize prints the findings of each system, and what was covered.
 func (s *session) summarize(w io.Writer) {
+	if s.record.isEmptySlice() {
+		printWrapped(w, "", fmt.Sprintf("Slice %s has none of the %s. nines merge still needs its directory.", s.record.Slice, humanize.Count(int(s.record.Trials), "trial")))
+		return
+	}
+	defer s.printSlices(w)
 	for i := range s.record.Searches {
 		state, space := &s.record.Searches[i], s.spaces[i]
 		if i > 0 {
@@ -106,6 +111,13 @@ func sentenceCase(s string) string {
 
 // addToJUnit reports a failing test case for each finding, and one for each search without any.
 func (s *session) addToJUnit() {
+	if s.record.isEmptySlice() {
+		s.Checks.AddSearch("slice "+s.record.Slice.String(), "It has no trial.", true)
+		return
+	}
+	if gaps := s.record.gaps(); gaps != nil {
+		s.Checks.AddSearch("all slices", strings.Join(gaps, " "), false)
+	}
 	for i := range s.record.Searches {
 		state, space := &s.record.Searches[i], s.spaces[i]
 		covered := strings.Join(append([]string{state.Headline()}, space.Covered(state)...), "\n")
@@ -113,7 +125,7 @@ func (s *session) addToJUnit() {
 			s.Checks.AddFinding(state.System+": "+f.Title, f.Explanation()+"\n"+f.History()+"\n"+space.File(f))
 		}
 		if len(state.Violations()) == 0 {
-			s.Checks.AddSearch(state.System+": no finding", covered, state.Conclusive())
+			s.Checks.AddSearch(state.System+": no finding", covered, state.Conclusive() && s.record.gaps() == nil)
 		}
 	}
 }

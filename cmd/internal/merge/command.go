@@ -3,11 +3,13 @@ package merge
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/explore"
 	"nines/cmd/internal/sliceset"
 	"nines/cmd/internal/thresholdreport"
 	"nines/internal/run/assembly"
@@ -55,12 +57,29 @@ func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.
 		if notFound != nil { // returned here, so that the JUnit file has it
 			return notFound
 		}
+		if err := c.checkThresholds(set.Kind); err != nil {
+			return exit.BadInput(err)
+		}
 		return merge(ctx, t, sliceset.Request{Set: set, Out: c.Out, Output: c.Output.Mode(), Checks: checks, Outside: outside})
 	})
 }
 
+// checkThresholds refuses the flags that would have no effect on this kind of slices.
+func (c *Command) checkThresholds(kind sliceset.Kind) error {
+	given := c.Threshold != nil || c.FailOn != nil || c.Baseline != ""
+	switch {
+	case given && kind == sliceset.Search:
+		return errors.New("a search applies its thresholds to each trial, so merge takes none: give --threshold to every slice of nines explore")
+	case (given || c.JUnit != "") && kind == sliceset.Scorecard:
+		return errors.New("a scorecard has no thresholds: remove --threshold, --fail-on, --baseline and --junit")
+	}
+	return nil
+}
+
 func merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	switch r.Kind {
+	case sliceset.Search:
+		return explore.Merge(ctx, t, r)
 	default:
 		return fmt.Errorf("no command merges directories that have a %s", r.Kind)
 	}
