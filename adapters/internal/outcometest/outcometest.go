@@ -7,6 +7,8 @@
 // fault at each step, with a new key every time, and a second client reads the key directly from the
 // server. A rejected operation must never be found, a successful one must be found, and none may be applied
 // twice. A slow machine can make more outcomes unknown, but cannot make a correct client fail.
+//
+// The test does not cover TLS, logins, or the driver of a user.
 package outcometest
 
 import (

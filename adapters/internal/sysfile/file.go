@@ -1,5 +1,7 @@
 // Package sysfile reads system files, which describe a real server in YAML, and runs them as a
 // [server.Server]. docs/system-files.md is the reference of the format.
+//
+// The recorded scenario contains the text of each system file, so trials and resumed runs never read the file again.
 package sysfile
 
 import (

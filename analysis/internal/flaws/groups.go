@@ -6,7 +6,6 @@ import (
 )
 
 // A MetricGroup is a set of metrics that react to a flawed measurement in the same way.
-// docs/validity.md lists the groups.
 type MetricGroup string
 
 // The groups.
@@ -14,12 +13,12 @@ const (
 	All         MetricGroup = "all"
 	P50         MetricGroup = "latency_p50"
 	P90         MetricGroup = "latency_p90"
-	P99         MetricGroup = "latency_p99"
+	P99         MetricGroup = "latency_p99" // also the p95
 	Tail        MetricGroup = "latency_tail"
 	Throughput  MetricGroup = "throughput"
 	Errors      MetricGroup = "errors"
-	SLO         MetricGroup = "slo"
-	Recovery    MetricGroup = "recovery"
+	SLO         MetricGroup = "slo"      // good requests, user-uptime, worst windows and partial outages
+	Recovery    MetricGroup = "recovery" // the time until goodput recovered, and its shortfall
 	Cost        MetricGroup = "cost"
 	Downtime    MetricGroup = "downtime" // sums of outages
 	Duration    MetricGroup = "duration" // length of one outage, or of one step of a failover

@@ -1,5 +1,13 @@
 // Package loss answers what a system lost: which acknowledged writes and confirmed messages are missing, and which
 // fault is the likeliest cause.
+//
+// A lost write counts for a later fault that stopped nodes of its shard or replaced its leader. If a leader
+// acknowledged it during the fault that deposed that leader, it counts for that fault.
+//
+// Of several such faults, those are ruled out that hit only followers, that began when the write was already missing,
+// or after which it was still there. A fault loses the end of a log, so a write that survived it also speaks for the
+// earlier writes of its shard. If different faults remain, the write counts for the first. If a write's shard is
+// unknown, as for a transaction or a key that was not preloaded, the faults of all shards are considered.
 package loss
 
 import (

@@ -1,6 +1,8 @@
 // Package record holds what a trial recorded, indexed for the analysis: its faults and leaders ([Trial]), and the
 // requests of its workload ([Load]). It reads those from files, and keeps only a sample of a long trial. It computes
 // no metric.
+//
+// The other packages of the analysis must read the operations through [Ops], because Samples is empty for a long watch.
 package record
 
 import (

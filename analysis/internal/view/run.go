@@ -1,6 +1,9 @@
 // Package view is the typed result model: a [Run] has systems, a [System] has trials and fault
 // injections, and each of those gives a [Value] for any metric. A [Finding] is a caveat about the
 // values. The package produces no user-facing text.
+//
+// A trial with repeated faults can run in several parts, each with its own summary. Code that counts or judges trials
+// must first group the summaries with [WholeTrials].
 package view
 
 import (

@@ -4,6 +4,16 @@
 // It decides nothing about service. Each caller has its own policy: which times count ([Timeline.At],
 // [Timeline.Throughout], [Timeline.Sometime]), which nodes count ([State.Running], [State.Healthy]), and how well they
 // must be connected ([State.Islands], [State.Sides], [State.Clique]).
+//
+// The callers apply these policies, with the quorum.Rule that the system declares:
+//
+//   - The projection, through package faulteffect: a quorum needs running nodes with any path between them. What is
+//     unknown counts for the system.
+//   - The tolerance table: a side is running nodes that exchange no message with the others.
+//   - Unnecessary elections: only nodes that are down justify an election. A pause is a stall.
+//   - Redundancy: a replica is missing unless it runs and is on the largest side of its replica set.
+//   - The roles: pauses and cut links are shown beside the role that a node reported.
+//   - The search: progress is required only of a quorum of healthy nodes that all reach each other directly.
 package nodestate
 
 import (

@@ -3,6 +3,16 @@
 // A trial ends early if its cluster does not recover from an episode, if a placed leader has moved, or if its process
 // crashes, hangs or fails to start. The remaining episodes run in a further part, on a fresh cluster. Each part has
 // its own directory and its own summary.
+//
+// A cluster has recovered when all nodes agree on one leader, and 95% of the requests were good in five consecutive
+// time buckets, with some on every node. A system that was slow before the first fault gets a longer deadline for this
+// test.
+//
+// For the whole trial, a maximum is the highest value of any part. Percentiles and worst windows are measured on the
+// requests of all parts, as if they had followed each other without a pause. Rates, ratios and costs are weighted by
+// the time or the requests of the parts. If a part is missing, no threshold passes, and comparisons leave the trial
+// out. Each part repeats the time before the first injection, so a side of a comparison that alone ran in parts is not
+// called better in availability, error rate or throughput.
 package trialpart
 
 import (
