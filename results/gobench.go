@@ -9,6 +9,8 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+
+	"nines/internal/base/labelname"
 )
 
 // A BenchLine is one trial as a Go benchmark.
@@ -58,22 +60,13 @@ func (l BenchLine) text(words map[Setting]string) string {
 		}
 	}
 	var b strings.Builder
-	b.WriteString(withoutProcs(name) + " 1")
+	b.WriteString(labelname.WithoutProcs(name) + " 1")
 	for _, v := range l.Values {
 		if !math.IsNaN(v.Value) && !math.IsInf(v.Value, 0) {
 			fmt.Fprintf(&b, " %s %s", strconv.FormatFloat(v.Value, 'g', -1, 64), v.Unit)
 		}
 	}
 	return b.String()
-}
-
-// withoutProcs rewrites a trailing dash and number, which benchstat would read as GOMAXPROCS.
-func withoutProcs(name string) string {
-	i := strings.LastIndexByte(name, '-')
-	if _, err := strconv.ParseUint(name[i+1:], 10, 64); i < 0 || err != nil {
-		return name
-	}
-	return name[:i] + "_" + name[i+1:]
 }
 
 // benchWords maps each setting to the form that its value has in benchmark names. Different values of

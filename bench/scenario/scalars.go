@@ -42,7 +42,7 @@ func text(p *string) codec {
 func label(p *string) codec {
 	return value("a name", func(s string) error {
 		if !labelname.Valid(s) {
-			return fmt.Errorf("%q: want letters, digits and . _ - only, beginning with a letter or digit", s)
+			return fmt.Errorf("%q: want up to 100 letters, digits and . _ -, beginning with a letter or digit", s)
 		}
 		*p = s
 		return nil

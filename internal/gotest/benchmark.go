@@ -2,12 +2,17 @@ package gotest
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"os"
+	"runtime"
+	"strconv"
+	"strings"
 	"testing"
 
 	"nines/analysis"
 	"nines/bench/scenario"
+	"nines/internal/base/labelname"
 	"nines/internal/run/virtualtime"
 )
 
@@ -44,7 +49,7 @@ func (u Suite) Benchmark(b *testing.B) {
 		fmt.Printf("The reports of %s are in %s\n", b.Name(), r.artifacts)
 	}
 	for _, c := range r.cases {
-		b.Run(c.name, func(sub *testing.B) {
+		b.Run(subBenchmarkName(c.name, cpuList()), func(sub *testing.B) {
 			defer func() {
 				if sub.Failed() { // package testing propagates a sub-benchmark's failure only in the first repetition of -count
 					b.Fail()
@@ -54,6 +59,25 @@ func (u Suite) Benchmark(b *testing.B) {
 		})
 		r.warn()
 	}
+}
+
+// subBenchmarkName returns the name under which a case runs with the given values of GOMAXPROCS. Package testing appends
+// that value to a name unless it is 1, and benchstat would then take the labels kv-1 and kv-2 for one system.
+func subBenchmarkName(name, cpus string) string {
+	for procs := range strings.SplitSeq(cpus, ",") {
+		if strings.TrimSpace(procs) == "1" {
+			return labelname.WithoutProcs(name)
+		}
+	}
+	return name
+}
+
+// cpuList returns the value of the flag -cpu of go test, or its default.
+func cpuList() string {
+	if f := flag.Lookup("test.cpu"); f != nil && f.Value.String() != "" {
+		return f.Value.String()
+	}
+	return strconv.Itoa(runtime.GOMAXPROCS(0))
 }
 
 // measure reports one line of results, whose trials all use the same clock.

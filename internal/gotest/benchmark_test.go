@@ -58,6 +58,21 @@ faults: [{at: 2s, for: 3s, fault: kill(leader)}]
 	}
 }
 
+// benchstat reads a number at the end of a name as GOMAXPROCS, which package testing omits if it is 1.
+func TestNumberedLabels(t *testing.T) {
+	for _, c := range []struct{ name, cpus, want string }{
+		{"system=kv-2", "1", "system=kv_2"},
+		{"system=kv-2", "4, 1", "system=kv_2"},
+		{"system=kv/case=step-2", "1", "system=kv/case=step_2"},
+		{"system=kv-2/nodes=3", "1", "system=kv-2/nodes=3"},
+		{"system=kv-2", "16", "system=kv-2"},
+	} {
+		if got := subBenchmarkName(c.name, c.cpus); got != c.want {
+			t.Errorf("%s with -cpu %s: %s, want %s", c.name, c.cpus, got, c.want)
+		}
+	}
+}
+
 func TestPlanErrors(t *testing.T) {
 	messages := golden.Open(t)
 	for name, c := range map[string]struct {
