@@ -91,7 +91,7 @@ func SummarizeAll(ctx context.Context, dirs []string) ([]analysis.Summary, error
 			all[i], errs[i] = Summarize(ctx, dirs[i])
 		}
 	}
-	for range min(max(2, runtime.NumCPU()/2), len(dirs)) {
+	for range min(max(2, runtime.GOMAXPROCS(0)/2), len(dirs)) {
 		working.Go(func() {
 			for i := next.Add(1) - 1; i < int64(len(dirs)) && ctx.Err() == nil; i = next.Add(1) - 1 {
 				one(i)

@@ -96,7 +96,7 @@ func (j Jobs) Limit(todo []assembly.Trial, watched bool) int {
 		return 1
 	case j > 0:
 	case virtual:
-		most = runtime.NumCPU()
+		most = runtime.GOMAXPROCS(0) // in a container, fewer than the machine's CPUs
 	default:
 		most = trialsPerCPU * runtime.GOMAXPROCS(0)
 	}

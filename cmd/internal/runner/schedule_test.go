@@ -45,7 +45,8 @@ func TestClaimsExit(t *testing.T) {
 
 // TestJobs checks that trials run in parallel only if competing for CPUs cannot affect their results.
 func TestJobs(t *testing.T) {
-	all := runtime.NumCPU()
+	all := runtime.NumCPU() + 1
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(all)) // as in a container, it differs from the number of CPUs
 	for text, want := range map[string]int{
 		"{systems: [null], repeat: 2}":                   1,
 		"{systems: [null], time: virtual}":               1,
