@@ -38,7 +38,7 @@ var layers = []layer{
 	{"results", shared, "results/... internal/measurement/checkname internal/measurement/trialkind internal/measurement/trialpart internal/measurement/shard internal/measurement/faulteffect " +
 		"internal/measurement/faultrecord internal/measurement/nodestate internal/measurement/belief internal/measurement/divergence internal/measurement/slicerecord"},
 
-	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/existing/... internal/kube internal/load/... " +
+	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/existing/... internal/kube/... internal/load/... " +
 		"adapters/internal/diskfault"},
 	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/... adapters/system " +
 		"internal/protocol/connection internal/protocol/raftcore internal/protocol/raftshard internal/protocol/twophase"},
@@ -104,7 +104,7 @@ var libraries = map[string]library{
 	"github.com/cespare/xxhash/v2": {code: "adapters/kv internal/protocol/epaxos"},
 	"github.com/hanwen/go-fuse/v2": {code: "adapters/host/internal/volume"},
 	"github.com/vishvananda":       {code: "adapters/host/..."},
-	"k8s.io":                       {code: "adapters/host/kubernetes/internal/api internal/kube cmd/internal/kubetarget cmd/internal/k8s/k8sjob"},
+	"k8s.io":                       {code: "internal/kube/... cmd/internal/kubetarget cmd/internal/k8s/k8sjob"},
 	"sigs.k8s.io":                  {code: "internal/kube cmd/internal/k8s/k8sjob"},
 
 	// Files. The packages that import YAML parse the files that users write.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"nines/adapters/host/kubernetes/internal/api"
+	"nines/internal/kube/api"
 )
 
 // startedBy is the annotation of a Job that names the pod that claimed it.

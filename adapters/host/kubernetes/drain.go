@@ -6,8 +6,8 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/adapters/host/kubernetes/internal/api"
 	"nines/chaos"
+	"nines/internal/kube/api"
 )
 
 // A drain affects only the trial's pods. A guard pod with an anti-affinity to them is placed on the

@@ -5,7 +5,7 @@ import (
 	"os"
 	"regexp"
 
-	"nines/adapters/host/kubernetes/internal/api"
+	"nines/internal/kube/api"
 )
 
 // defaultUser is the user and group of the pods if neither the cluster nor the overlay chooses one. The

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"nines/adapters/host/kubernetes/internal/api"
+	"nines/internal/kube/api"
 	"nines/internal/test/golden"
 )
 

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/adapters/host/kubernetes/internal/api"
 	"nines/chaos"
 	"nines/internal/base/faultkind"
+	"nines/internal/kube/api"
 )
 
 // A Guest is a [Site] of existing pods that nines did not create. Kubernetes restarts a server that

@@ -14,8 +14,8 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
-	"nines/adapters/host/kubernetes/internal/api/apitest"
 	"nines/chaos"
+	"nines/internal/kube/api/apitest"
 	"nines/internal/test/golden"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"nines/adapters/host/kubernetes/internal/api"
+	"nines/internal/kube/api"
 )
 
 // WatchLeader invokes the callback for the pod that has the leader label, and for each pod that gets the

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"nines/adapters/host/internal/gzipfile"
-	"nines/adapters/host/kubernetes/internal/api"
+	"nines/internal/kube/api"
 )
 
 // Hire copies a local binary to the next unused load agent pod and starts it there. It returns the

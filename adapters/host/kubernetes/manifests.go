@@ -11,8 +11,8 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/adapters/host/kubernetes/internal/api"
 	"nines/internal/kube"
+	"nines/internal/kube/api"
 )
 
 // A Workload describes what the pods of a cluster run.

@@ -8,7 +8,7 @@ import (
 	"io"
 	"time"
 
-	"nines/adapters/host/kubernetes/internal/api"
+	"nines/internal/kube/api"
 )
 
 // pauseScript runs in the pod for as long as its server is paused. It holds a lease that nines

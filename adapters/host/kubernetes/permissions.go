@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"strings"
 
-	"nines/adapters/host/kubernetes/internal/api"
 	"nines/internal/kube"
+	"nines/internal/kube/api"
 )
 
 // CheckPermissions returns an error that lists every required permission that the user lacks. It checks

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/adapters/host/kubernetes/internal/api"
+	"nines/internal/kube/api"
 )
 
 // watch follows the pods with a label. Servers end a watch now and then, and a new one does not report

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/adapters/host/kubernetes/internal/api"
 	"nines/chaos"
+	"nines/internal/kube/api"
 )
 
 // Replace implements [chaos.Replacer].

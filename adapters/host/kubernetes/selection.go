@@ -9,9 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"nines/adapters/host/kubernetes/internal/api"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/kube/api"
 )
 
 // A Selection is the existing pods behind the endpoints of a cluster, whatever their owners and names.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/adapters/host/kubernetes/internal/api"
+	"nines/internal/kube/api"
 )
 
 // Theirs selects a user's existing pods. nines injects the scenario's faults into them, but does not

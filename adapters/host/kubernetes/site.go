@@ -21,8 +21,8 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/adapters/host/kubernetes/internal/api"
 	"nines/internal/kube"
+	"nines/internal/kube/api"
 )
 
 // An Access selects a cluster and a namespace.

@@ -21,9 +21,9 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
-	"nines/adapters/host/kubernetes/internal/api/apitest"
 	"nines/adapters/host/ssh"
 	"nines/chaos"
+	"nines/internal/kube/api/apitest"
 	"nines/internal/test/golden"
 )
 

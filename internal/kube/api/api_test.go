@@ -20,8 +20,8 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/adapters/host/kubernetes/internal/api"
-	"nines/adapters/host/kubernetes/internal/api/apitest"
+	"nines/internal/kube/api"
+	"nines/internal/kube/api/apitest"
 	"nines/internal/test/golden"
 )
 
