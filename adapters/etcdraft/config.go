@@ -5,6 +5,9 @@
 // library's asynchronous storage writes. Snapshots are saved in the background. By default, reads are
 // linearizable through ReadIndex (Ongaro's thesis, section 6.4).
 //
+// So that a seed fixes the history in virtual time, the election timeouts are drawn from that seed, with the library's
+// distribution.
+//
 // This package is an implementation detail of nines. Its API remains compatible.
 package etcdraft
 

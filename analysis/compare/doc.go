@@ -10,6 +10,11 @@
 // A [Condition] bounds how much worse a metric may get between the sides. A [Limit] bounds the metrics
 // of a single run.
 //
+// By default, nines compare tests two sets of metrics, and adjusts each separately. One has the metrics of the run's
+// summary. The other has throughput, response_p50, response_p99, success_ratio, slo_outage_total and cpu_per_op, for
+// --json, --tables and the page. A metric in both sets gets the smaller p-value. If a threshold decided a verdict, the
+// JSON has its interval as proved_by.
+//
 // This package is an implementation detail of nines. Its API remains compatible.
 package compare
 

@@ -41,6 +41,34 @@
 //
 //	NINES_SEEDS=many go test -v -run TrueDowntime ./cmd/internal/calibrate
 //
+// A fault that the rates do not list counts as an equivalent one that they list. The order of simultaneous faults does
+// not matter, nor does an added mark, and a one-of counts as the fault that it picked. The built-in rates use host-down
+// for the crash of a node if it was measured, and otherwise kill or crash. Without the directories of the trials, an
+// outage counts only if both reads and writes failed.
+//
+// If the records contradict the quorum, faults outside a class with node_down count as they were recorded, because a
+// system may shrink its membership. If the quorum is unknown, only a fault that stopped a whole cluster or shard is
+// known to have left none.
+//
+// A class with fewer than three injections adds its best and worst case to the interval. If an outage lasted until its
+// fault was healed, and neither the quorum nor a longer fault shows how it ends, the interval runs up to the whole
+// repair time. It has no upper end if the service missed the SLO before any fault.
+//
+// If a class was measured for only one of two systems, it adds to that system's downtime, and the other cannot be
+// reported as better. A class that was measured with different faults is compared by its best and worst case. Virtual
+// time is not compared with real time.
+//
+// The worst case makes these further assumptions:
+//
+//   - An outage that was longer than the repair time counts in full.
+//   - An outage that had not ended takes a second repair.
+//   - If the service was down intermittently, the pattern continues while the fault lasts.
+//   - If the service was not observed for a while, it was down for that time.
+//
+// The estimate leaves out trials that did not pass the consistency check, injections whose downtime a failed validity
+// check could have changed, and injections that began during another fault or before the system had recovered. In the
+// JSON, estimate_s is null if there is no downtime, or if gaps in the measurements could add more than 25% to it.
+//
 // This package is an implementation detail of nines. Its API remains compatible.
 package project
 

@@ -28,6 +28,10 @@
 // sound because a request with an unknown outcome is repeated only if it is a read, or else as a new
 // operation: see [Retry.AddsWork].
 //
+// If retries add work, each attempt is an operation of its own in the history. It has new value and transaction IDs,
+// and an insert has a new key, so a write may take effect once per attempt without a violation. Each attempt but the
+// last is due when its request was, and done when the next attempt is sent.
+//
 // This package is an implementation detail of nines. Its API remains compatible.
 package balance
 

@@ -12,6 +12,9 @@
 //   - If Facts.WorkloadCost is set, the workload runs briefly without probes or faults. Only its cost is recorded.
 //
 // The samples of the other phases go to one recorder. Everything else is returned in a [Result].
+//
+// A trial places its first leader by a leadership transfer or, in process, by stopping the other nodes' clocks for an
+// election.
 package trial
 
 import (

@@ -3,6 +3,10 @@
 // from its links, discards its unsynced writes and stops it. The outcome of its in-flight client
 // operations is then unknown.
 //
+// In a real-time trial without faults and probes, the clocks of the nodes run faster until the first election, to
+// shorten the start. They have their normal rate before the first request. A library with its own timers, such as
+// hashicorp/raft, waits for its whole timeout.
+//
 // This package is an implementation detail of nines. Its API remains compatible.
 package inproc
 

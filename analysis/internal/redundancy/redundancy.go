@@ -3,6 +3,15 @@
 // A replica is out of sync while it is down, paused or cut off from the others, and while its log position is not one
 // that its leader had at about the same time. Each such period, a lapse, belongs to the fault during whose episode it
 // began. It lasts until the replica has caught up, or until a later fault takes the same replica away.
+//
+// The tolerance is 500 ms, plus twice the replica's median lag before the first fault. A replica that has more than its
+// leader has a tolerance later, as a deposed primary with writes of its own does, is out of sync until its position
+// changes.
+//
+// Lacking only the last writes before a pause, as during an election, and not responding are weak evidence. They count
+// only if a fault impairs that replica, if they adjoin another lapse, or if they never end. A replica has caught up
+// once it stays in sync for longer than the tolerance. The observation ends with the load, with the next fault of that
+// replica, or with the healing of a fault that held it back.
 package redundancy
 
 import (

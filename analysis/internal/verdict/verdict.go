@@ -1,5 +1,8 @@
 // Package verdict answers whether a system was still correct. It runs the consistency checkers that apply to a
 // history, waives those of properties that the system does not guarantee, and explains each violation.
+//
+// With synchronous Patroni, a failover can undo a visible commit whose client gave up waiting. An isolation anomaly is
+// therefore only an observation if the history is correct without the read-only transactions that saw such a commit.
 package verdict
 
 import (

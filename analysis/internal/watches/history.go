@@ -1,6 +1,9 @@
 // Package watches compares the events that watchers received with the writes of a history. It finds the breaches of
 // each guarantee, and when each watcher had each write. Time and memory are linear in the events, and in the writes
 // for each watcher.
+//
+// If a stream fails for good, the check of completeness covers it up to that error. A write with an unknown outcome
+// must reach all watchers once one has seen it.
 package watches
 
 import (

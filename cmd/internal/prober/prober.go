@@ -3,6 +3,9 @@
 //
 // The live reports come from the same meters and timestamps as the later analysis of the
 // samples, so both give the same outages. [Result.Record] stores what the analysis needs for that.
+//
+// New connections are not checked while a shard is down. A node of a Redis Cluster counts as down after it has not
+// responded to status requests for about a second.
 package prober
 
 import (

@@ -1,4 +1,8 @@
 // Package run implements nines run, which turns its flags into scenarios for package runner.
+//
+// --resume refuses a run that another version has started. A binary without a revision, or with uncommitted changes,
+// records a build ID. If only that ID differs, the sources may be the same, so the run continues with a warning that
+// stays in its results.
 package run
 
 import (

@@ -1,5 +1,9 @@
 // Package watch implements nines watch: it probes an existing service, prints each outage, and
 // records the probes as a trial.
+//
+// A watch exits with code 2 if no node responds within 5 s. With --wait it starts anyway, and reports the rest of the
+// outage as a lower bound. If the target then refuses the credentials for 5 s, the watch writes its report and exits
+// with code 2. Its memory use does not grow, but writing the final report needs more.
 package watch
 
 import (

@@ -2,6 +2,8 @@
 //
 // They are pseudorandom, so that a store can neither compress a value nor deduplicate two of them. The ID is the
 // only seed, so any client can verify a value that it reads, and rebuild the one that a compare-and-swap expects.
+//
+// In-process protocols store whole values, but respond to a read with the ID.
 package padding
 
 import (

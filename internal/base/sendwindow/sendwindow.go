@@ -3,6 +3,14 @@
 // Every request in flight needs a session, and opening one takes several times the CPU time of a request
 // to a fast system. Without a limit, a backlog therefore slows the system down, which enlarges the backlog,
 // until hardly any request completes. A [Window] holds back the requests that would only wait at the node.
+//
+// That happens in two situations:
+//
+//   - The node is offered a higher rate than it has sustained so far, and has been falling behind for half a second.
+//   - The node has not responded to 1,024 of the requests of the last 50 ms.
+//
+// The node then gets about twice as many requests in flight as its throughput needs, and at least 64. On a long link,
+// that limit can take a few round trips to grow.
 package sendwindow
 
 import (

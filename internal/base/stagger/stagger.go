@@ -2,6 +2,10 @@
 //
 // Real machines never start, or receive a broadcast, in the same nanosecond. In virtual time they do, so nodes that
 // seed a generator from the clock would draw the same timeouts, and split every vote.
+//
+// No two nodes of an outside system or a Go service receive a message in the same microsecond. Neither do the nodes of
+// an outside system start, get a request or leave a disk stall together. A node waits at most 1 µs for each other node.
+// A system with an event loop is not delayed.
 package stagger
 
 import (

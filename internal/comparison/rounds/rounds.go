@@ -1,6 +1,20 @@
 // Package rounds compares the throughput of systems that were measured in interleaved rounds. A round has one
 // closed-loop trial of each system. Only trials of the same round are divided by each other, so a machine whose
 // speed drifts changes no ratio, and a noisy one widens the confidence intervals.
+//
+// A round measures for a third of --duration, but at least 1 s, and has all consistency checks. In-process systems get
+// half of the warm-up. The rounds end once there are twelve and every interval is within ±5%, or when their share of
+// --time-limit is used. A closed loop cannot keep to --max-rate, so an existing cluster whose peak is above it gets no
+// rounds. A run is compared in the same way if it is a closed loop in real time, without faults and with four or more
+// repeats.
+//
+// In simulations of 2 to 12 equal systems, with 4 to 12 rounds and up to 20% noise, under 5% of the comparisons rank
+// any pair.
+//
+// If a system had its peak with another number of sessions, it counts as slower only if it would also lose at that
+// peak. The peak is first corrected for the change in the machine's speed, which the systems' earlier trials with the
+// sessions of the rounds show. If it still makes a tie, the system gets two more pairs of trials after the rounds, with
+// the sessions of its peak and of the rounds. The median of the three ratios decides.
 package rounds
 
 import (

@@ -4,6 +4,10 @@
 // A broker's client publishes the message Arg for a [bench.Write], and has one consumer in each session that
 // performs [bench.Receive]. A probe of delivery is a [bench.Read] that has an Arg. This package turns it into
 // a publish, and a wait until any consumer has received that message.
+//
+// No client library resumes a watcher's stream for it, so the history has every broken stream, and no event that a
+// library has repeated or dropped. A watcher of ZooKeeper keeps its session unless that has expired. After the final
+// reads, markers are written until every watcher on a running node has one, for at most 20 s.
 package messaging
 
 import (

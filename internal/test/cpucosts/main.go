@@ -2,6 +2,9 @@
 //
 // It starts itself as a server with one CPU, keeps that busy over loopback connections, and divides the server's CPU time by
 // its work. CPU time includes the kernel's, and depends less on other load than elapsed time does.
+//
+// A message is half of a TCP echo of 64 bytes, and a request is an HTTP POST of 64 bytes. An echo with 16 KiB more
+// gives the cost of size. Each cost is the median of five rounds over 16 connections.
 package main
 
 import (

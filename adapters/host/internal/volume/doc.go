@@ -8,5 +8,15 @@
 //
 // The model is ext4 with its default options. An fsync of any file also makes all earlier changes to
 // directory entries durable, in order, and background writeback makes old changes durable without one.
-// docs/hosts.md lists the differences.
+// docs/hosts.md says when each change becomes durable.
+//
+// The model differs from ext4 in these ways:
+//
+//   - Directory changes are never reordered.
+//   - A file that is rewritten with O_TRUNC keeps its old contents after a power loss, where ext4 may leave it empty.
+//   - A torn append leaves no zeros or garbage, and permissions and timestamps always survive.
+//   - statfs reports the real disk. During disk-full, deleting frees nothing, and directories, empty files and holes
+//     need no space.
+//   - Writeback never starts early, a failed fsync never marks pages as clean, and no disk cache ignores fsync.
+//   - There are no slow or failed reads, and no corruption while a server runs.
 package volume

@@ -8,6 +8,9 @@
 // the acknowledgements for a request would wait for the whole backlog again, and clients would form convoys.
 //
 // If CPU time is free, the queue is used only while the node is paused.
+//
+// A turn takes at most 64 items from a queue. A queue holds at most 262,144 items. It drops any more, and the summary
+// warns. The retransmissions that nines adds in place of TCP's cost nothing.
 package cpu
 
 import (
