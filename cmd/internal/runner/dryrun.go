@@ -42,7 +42,7 @@ type dryGroup struct {
 func newDryRun(cluster *results.KubernetesTarget, runs []Pending, existing podGroups) (*DryRun, error) {
 	d := &DryRun{Kubernetes: cluster, ExistingPods: existing, duration: Duration(runs...)}
 	for _, r := range runs {
-		s := dryScenario{Name: r.Scenario.Name, outline: outline(r.Scenario)[0], search: r.Search != nil}
+		s := dryScenario{Name: r.Scenario.Name, outline: outline(r.Scenario, r.Jobs)[0], search: r.Search != nil}
 		s.Warnings = assembly.Warnings(r.Scenario)
 		if s.search {
 			s.outline = strings.Join(SearchOutline(r.Scenario, *r.Search), "\n")

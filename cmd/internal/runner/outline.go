@@ -19,11 +19,11 @@ import (
 )
 
 // outline returns the lines that describe a run before it starts.
-func outline(s *scenario.Scenario) []string {
+func outline(s *scenario.Scenario, jobs Jobs) []string {
 	if assembly.HostOf(s.Host, "").Simulated {
 		return []string{fmt.Sprintf("%s: %s in the simulator; each control has its own load, faults and seed", s.Name, humanize.Count(len(assembly.Plan(s)), "trial"))}
 	}
-	all := EstimateDuration(s)
+	all := Duration(Pending{Trials: assembly.Plan(s), Jobs: jobs})
 	first := fmt.Sprintf("%s: %s; %s for %s each", s.Name, describeSystems(s), describeLoad(s), humanize.Span(s.Duration))
 	if e := chaos.EpisodesOf(s.Faults); e != nil {
 		var longest time.Duration
@@ -86,20 +86,6 @@ func describeAxes(group []scenario.Axis) string {
 // EstimateDuration estimates how long a run of the scenario takes.
 func EstimateDuration(s *scenario.Scenario) time.Duration {
 	return Duration(Pending{Trials: assembly.Plan(s)})
-}
-
-// Duration estimates how long runs take, one after another. A search counts with its time limit.
-func Duration(runs ...Pending) (total time.Duration) {
-	var fresh estimator
-	for _, r := range runs {
-		switch {
-		case r.Search != nil:
-			total += time.Duration(len(r.Scenario.Systems)) * r.Search.TimeLimit
-		case len(r.Trials) > 0:
-			total += fresh.left(r.Trials) / time.Duration(Jobs(0).Limit(r.Trials, false))
-		}
-	}
-	return total
 }
 
 // Notices returns the warnings and notes to show before a run, a search or a dry run.

@@ -22,7 +22,7 @@ func TestPlanOfKnees(t *testing.T) {
 			t.Errorf("%s: %v op/s of %v, want %v", x.Label, f.Rate, f.Knee, want)
 		}
 	}
-	golden.Open(t).Check(t, "outline", outline(s)[0])
+	golden.Open(t).Check(t, "outline", outline(s, 0)[0])
 }
 
 func TestOutline(t *testing.T) {
@@ -54,7 +54,7 @@ func TestOutline(t *testing.T) {
 			5, []string{" 30 ", " 60 ", " 44s", " 113ms", " 1.13s"},
 		},
 	} {
-		lines := outline(clitest.Scenario(t, c.scenario))
+		lines := outline(clitest.Scenario(t, c.scenario), 0)
 		text := strings.Join(lines, "\n")
 		if len(lines) != c.lines || slices.ContainsFunc(c.computed, func(value string) bool { return !strings.Contains(text, value) }) {
 			t.Errorf("%s: want %d lines with the values %q:\n%s", c.name, c.lines, c.computed, text)

@@ -39,6 +39,7 @@ type Pending struct {
 	resumed  *results.Run    // nil for a new run
 	Search   *results.Search // set for a saturation search, in which each element of trials is a template for many trials
 	Warnings []string        // see [Plan.Warnings]
+	Jobs     Jobs            // for the estimate of its duration
 }
 
 // PendingOf lists all trials of new runs.

@@ -54,6 +54,11 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 	} else if c.Live && len(c.Plans) > 1 {
 		return errLiveOne
 	}
+	for i := range runs {
+		if runs[i].Jobs = c.Jobs.orAsStarted(runs[i].resumed); c.Live || c.Metrics != "" {
+			runs[i].Jobs = 1
+		}
+	}
 	if err := c.Checks.Prepare(c.thresholdPlans(runs)...); err != nil {
 		for _, r := range runs { // a threshold may name a system that is n/a
 			warn(t, r.Scenario.Notes)
@@ -93,7 +98,7 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 		defer show.Live.Close()
 		show.Line("live: %s", show.Live.URL())
 	}
-	for _, line := range append(outline(s), "results: "+held.Run.Dir()) {
+	for _, line := range append(outline(s, runs[0].Jobs), "results: "+held.Run.Dir()) {
 		show.Line("%s", line)
 	}
 	all, err := (&scheduler{LockedRun: held, show: show, last: true, stopIfStuck: c.StopIfStuck}).runMissing(ctx, s)

@@ -26,9 +26,9 @@ type scheduler struct {
 	stopIfStuck bool // see [Request]
 
 	queue  dispatcher
-	begun  int // trials started, including those that were already complete
-	total  int // all trials of the run
-	atOnce int // how many trials [EstimateDuration] expects to run at once
+	begun  int     // trials started, including those that were already complete
+	total  int     // all trials of the run
+	atOnce float64 // how many trials [Duration] expects to run at once
 	began  time.Time
 	tempo  estimator
 	all    []analysis.Summary // in order of completion
@@ -60,7 +60,7 @@ func (c *scheduler) runMissing(ctx context.Context, s *scenario.Scenario) ([]ana
 		return nil, err
 	}
 	c.began = time.Now()
-	c.atOnce = Jobs(0).Limit(assembly.Plan(s), false)
+	c.atOnce = jobs.speedup(assembly.Plan(s))
 	c.queue = dispatcher{
 		admission: admission{jobs: jobs, cpus: runtime.GOMAXPROCS(0)},
 		limit:     jobs.Limit(missing, c.show.Watched()), meter: usage.MeterMachine("", c.began),
@@ -147,7 +147,7 @@ func (c *scheduler) end(j *job) error {
 	if checks := j.summary.FailedFromContention(); checks != nil {
 		return c.requeue(j, checks)
 	}
-	c.show.Overall.Advance(expected / time.Duration(max(1, c.atOnce)))
+	c.show.Overall.Advance(time.Duration(float64(expected) / max(1, c.atOnce)))
 	j.stage.End(&j.summary)
 	c.all = append(c.all, j.summary)
 	if c.stopIfStuck && c.needsRealTime(j) {

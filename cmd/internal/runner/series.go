@@ -21,6 +21,7 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/humanize"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 
@@ -38,9 +39,9 @@ type Series struct {
 
 // A member is a run of a series that has not been started or resumed yet.
 type member struct {
-	name     string        // its subdirectory
-	expected time.Duration // 0 if the series is resumed
-	enter    func(context.Context) (*LockedRun, *scenario.Scenario, error)
+	name   string           // its subdirectory
+	trials []assembly.Trial // nil if the series is resumed
+	enter  func(context.Context) (*LockedRun, *scenario.Scenario, error)
 }
 
 // A Plan is a scenario to run, with the command line that repeats it alone.
@@ -85,7 +86,7 @@ func NewSeries(dir, name string, command []string, plans []Plan, target *kubetar
 			return nil, err
 		}
 		undone = append(undone, undo)
-		s.members = append(s.members, member{p.Name, EstimateDuration(p.Scenario), func(ctx context.Context) (*LockedRun, *scenario.Scenario, error) {
+		s.members = append(s.members, member{p.Name, assembly.Plan(p.Scenario), func(ctx context.Context) (*LockedRun, *scenario.Scenario, error) {
 			h, err := LockRun(ctx, run, undo)
 			return h, p.Scenario, err
 		}})
@@ -113,7 +114,7 @@ func OpenSeries(dir string, show *console.Display, outside ...scenario.SystemEnt
 	}
 	s := &Series{Dir: dir, Undo: func() bool { return false }}
 	for _, name := range head.Runs {
-		s.members = append(s.members, member{name, 0, func(ctx context.Context) (*LockedRun, *scenario.Scenario, error) {
+		s.members = append(s.members, member{name, nil, func(ctx context.Context) (*LockedRun, *scenario.Scenario, error) {
 			return reopen(ctx, filepath.Join(dir, name), show, outside...)
 		}})
 	}
@@ -124,13 +125,13 @@ func OpenSeries(dir string, show *console.Display, outside ...scenario.SystemEnt
 func (s *Series) Run(ctx context.Context, show *console.Display) error {
 	var total time.Duration
 	for _, m := range s.members {
-		total += m.expected
+		total += s.expected(m)
 	}
 	if total > 0 {
 		show.BeginOverall(total)
 	}
 	for i, m := range s.members {
-		show.Overall.Stage(fmt.Sprintf("run %d of %d", i+1, len(s.members)), m.expected)
+		show.Overall.Stage(fmt.Sprintf("run %d of %d", i+1, len(s.members)), s.expected(m))
 		if ctx.Err() != nil {
 			return fmt.Errorf("%w after %d of %s", exit.ErrInterrupted, i, humanize.Count(len(s.members), "run"))
 		}
@@ -141,6 +142,10 @@ func (s *Series) Run(ctx context.Context, show *console.Display) error {
 	return nil
 }
 
+func (s *Series) expected(m member) time.Duration {
+	return Duration(Pending{Trials: m.trials, Jobs: s.jobs})
+}
+
 func (s *Series) one(ctx context.Context, m member, which string, show *console.Display) error {
 	h, of, err := m.enter(ctx)
 	if err != nil {
@@ -148,7 +153,7 @@ func (s *Series) one(ctx context.Context, m member, which string, show *console.
 	}
 	defer h.Release()
 	h.Target, h.jobs = s.target, s.jobs
-	for i, line := range outline(of) {
+	for i, line := range outline(of, s.jobs.orAsStarted(h.Run)) {
 		if i == 0 {
 			line = which + line
 		}

@@ -39,6 +39,12 @@ type plannedStep struct {
 	Jobs runner.Jobs
 }
 
+func (s plannedStep) pending() runner.Pending {
+	p := runner.PendingOf(s.Plan)[0]
+	p.Jobs = s.Jobs
+	return p
+}
+
 // speedPlan is the search for a system's maximum throughput, and the run at half of that.
 type speedPlan struct {
 	Search   runner.Plan
@@ -127,7 +133,7 @@ func (p *systemPlan) timesOf(steps []runner.Pending) stepTimes {
 // pending lists all trials of the system, as far as they are known.
 func (p *systemPlan) pending() (steps []runner.Pending, err error) {
 	for _, step := range p.Runs {
-		steps = append(steps, runner.PendingOf(step.Plan)...)
+		steps = append(steps, step.pending())
 	}
 	if p.Speed == nil {
 		return steps, nil

@@ -58,7 +58,7 @@ func (r *scoreRun) goOnInRealTime(ctx context.Context, p systemPlan, stuck *stuc
 	})
 	var pending []runner.Pending
 	for _, step := range again.Runs {
-		pending = append(pending, runner.PendingOf(step.Plan)...)
+		pending = append(pending, step.pending())
 	}
 	r.show.Overall.Extend(runner.Duration(pending...))
 	r.show.Overall.Stage("scorecard: "+p.System+" in real time", runner.Duration(pending...))

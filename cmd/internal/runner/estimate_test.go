@@ -1,0 +1,47 @@
+package runner
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"nines/cmd/internal/clitest"
+	"nines/cmd/internal/console"
+	"nines/internal/run/assembly"
+	"nines/internal/run/usage"
+)
+
+// The dispatcher runs trials that take as long as expected, on an idle machine.
+func TestEstimateAgreesWithTheDispatcher(t *testing.T) {
+	const cpus = 2
+	const scenario = "{name: x, systems: [raft], repeat: 16, duration: 100s, load: {rate: 10}, faults: [{at: 1s, for: 1s, fault: crash(leader)}]}"
+	todo := assembly.Plan(clitest.Scenario(t, scenario))
+	for _, c := range []struct {
+		jobs  Jobs
+		limit int
+	}{{0, 1}, {AutoJobsUnderFaults, 16}, {AutoJobsUnderFaults, 5}} {
+		synctest.Test(t, func(t *testing.T) {
+			d := dispatcher{
+				admission: admission{jobs: c.jobs, cpus: cpus}, limit: c.limit,
+				meter:   func(time.Time) usage.MachineLoad { return usage.MachineLoad{Available: 1e12} },
+				begin:   func(context.Context, *job) error { return nil },
+				execute: func(_ context.Context, j *job) { time.Sleep(assembly.Duration(j.Trial)) },
+				end:     func(*job) error { return nil },
+			}
+			for _, p := range todo {
+				stage := console.NewDisplay(nil, true).Begin(console.Position{}, p)
+				stage.Update(console.TrialStatus{Phase: "measuring"})
+				d.todo = append(d.todo, &job{Trial: p, shared: c.jobs.shares(p), stage: stage})
+			}
+			began := time.Now()
+			if err := d.run(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			took, estimate := time.Since(began), c.jobs.durationOn(cpus, c.limit, todo)
+			if (took - estimate).Abs() > took/20 {
+				t.Errorf("%+v: estimated %v, and it took %v", c, estimate, took)
+			}
+		})
+	}
+}
