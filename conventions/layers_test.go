@@ -36,7 +36,8 @@ var rules = importRules{layers: layers, exceptions: exceptions, libraries: libra
 var layers = []layer{
 	{typesLayer, shared, "bench internal/base/... internal/measurement/outage internal/measurement/unfinished"},
 	{"results", shared, "results/... internal/measurement/checkname internal/measurement/trialkind internal/measurement/trialpart internal/measurement/shard internal/measurement/faulteffect " +
-		"internal/measurement/faultrecord internal/measurement/nodestate internal/measurement/belief internal/measurement/divergence internal/measurement/slicerecord"},
+		"internal/measurement/faultrecord internal/measurement/nodestate internal/measurement/belief internal/measurement/divergence internal/measurement/slicerecord " +
+		"internal/measurement/machinekind"},
 
 	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/existing/... internal/kube/... internal/load/... " +
 		"adapters/internal/diskfault"},

@@ -36,6 +36,9 @@ type Facts struct {
 	Serving    []string          `json:"serving,omitempty"` // the nodes that served requests at the start, if the others refused or ignored them; the workload then went to whichever node served
 	Started    time.Time         `json:"started"`           // wall-clock time of the base instant, the start of the measured period
 
+	// Machine is the machine that ran nines. In older files it is empty, and that of the manifest applies.
+	Machine recordvalues.Machine `json:"machine,omitzero"`
+
 	// Implementation is set for a library or a reference implementation.
 	Implementation recordvalues.Implementation `json:"implementation,omitzero"`
 	// Departures are the options in which an in-process library ran with other values than its defaults.

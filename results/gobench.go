@@ -11,12 +11,16 @@ import (
 	"strings"
 
 	"nines/internal/base/labelname"
+	"nines/internal/base/recordvalues"
 )
 
 // A BenchLine is one trial as a Go benchmark.
 type BenchLine struct {
 	Name   []Setting // system=etcdraft, nodes=3, …
 	Values []Measured
+
+	// Machine is set if the trials ran on several kinds of machine, whose lines benchstat must keep apart.
+	Machine recordvalues.Machine
 }
 
 // A Setting is one part of a benchmark's name.
@@ -43,7 +47,14 @@ func WriteBench(path string, m Machine, lines []BenchLine) error {
 			}
 		}
 		words := benchWords(lines)
+		var current recordvalues.Machine
 		for _, l := range lines {
+			if l.Machine.Kind() != current.Kind() {
+				current = l.Machine
+				if _, err := fmt.Fprintf(w, "cpu: %s\nmachine: %s\n", oneLine(current.CPU), oneLine(current.Kind())); err != nil {
+					return err
+				}
+			}
 			if _, err := fmt.Fprintln(w, l.text(words)); err != nil {
 				return err
 			}
@@ -51,6 +62,8 @@ func WriteBench(path string, m Machine, lines []BenchLine) error {
 		return nil
 	})
 }
+
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 func (l BenchLine) text(words map[Setting]string) string {
 	name := "BenchmarkRun"

@@ -12,6 +12,7 @@ import (
 
 	"nines/internal/base/buildid"
 	"nines/internal/base/shellword"
+	"nines/internal/base/slicing"
 )
 
 // Manifest is the content of manifest.json: what a run was and how to repeat it. It is written when the
@@ -33,6 +34,11 @@ type Manifest struct {
 	Kernels []Kernel    `json:"kernels,omitempty"` // kernel changes found when resuming
 	// OtherBuilds has the times at which a binary resumed the run that is not known to be the same version.
 	OtherBuilds []time.Time `json:"other_builds,omitempty"`
+	// ResumedOn is the machine on which the run was last resumed.
+	ResumedOn *Machine `json:"resumed_on,omitempty"`
+
+	Slice  slicing.Slice `json:"slice,omitzero"`   // set if Trials are only one slice of the scenario's
+	Merged []MergedSlice `json:"merged,omitempty"` // set if the run was merged from slices
 
 	// ScenarioWarnings describe the fields of the scenario that cannot mean what they say.
 	ScenarioWarnings []string `json:"scenario_warnings,omitempty"`

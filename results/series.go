@@ -1,6 +1,10 @@
 package results
 
-import "path/filepath"
+import (
+	"path/filepath"
+
+	"nines/internal/base/slicing"
+)
 
 // The names of the files in a directory that holds several runs, each in a subdirectory.
 const (
@@ -15,6 +19,8 @@ type Series struct {
 	Name    string   `json:"name"`    // the name of the group
 	Command []string `json:"command"` // the command that repeats the runs
 	Runs    []string `json:"runs"`    // their directories, in execution order
+
+	Slice slicing.Slice `json:"slice,omitzero"` // set if each run is only one slice
 }
 
 // CreateSeries creates the directory of a series. It fails if dir exists and is not empty.

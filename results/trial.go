@@ -67,6 +67,7 @@ func (t *Trial) Dir() string { return t.dir }
 func (t *Trial) Finish(facts Facts, faults []bench.Interval, events []bench.Event) (dir string, err error) {
 	facts.Schema, facts.Trial = Schema, t.entry.Trial
 	facts.Shared = cmp.Or(facts.Shared, t.shared)
+	facts.Machine = cmp.Or(facts.Machine, t.run.trialMachine())
 	dir = filepath.Join(t.run.dir, TrialsDir, t.entry.Trial)
 	if err := t.complete(dir, &facts, faults, events); err != nil {
 		return "", errors.Join(fmt.Errorf("finish trial %s: %w", t.entry.Trial, err), t.Discard(err.Error()))

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,6 +12,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/allparts"
 	"nines/internal/base/shellword"
+	"nines/internal/measurement/machinekind"
 	"nines/results"
 )
 
@@ -47,6 +49,7 @@ func Read(dir string) (Run, error) {
 		if err != nil {
 			return Run{}, err
 		}
+		t.Summary.Facts.Machine = cmp.Or(t.Summary.Facts.Machine, r.Manifest.TrialMachine())
 		r.Trials = append(r.Trials, t)
 	}
 	if len(r.Trials) == 0 {
@@ -84,6 +87,20 @@ func (r *Run) Summaries() (all []analysis.Summary) {
 		all = append(all, r.Trials[i].Summary)
 	}
 	return all
+}
+
+// limitations returns a note for each way in which the slices of a run limit a comparison. side names the run.
+func (r *Run) limitations(side string) (notes []string) {
+	var facts []*results.Facts
+	for i := range r.Trials {
+		facts = append(facts, &r.Trials[i].Summary.Facts)
+	}
+	for _, line := range append([]string{r.Manifest.Incomplete()}, machinekind.Warnings(facts)...) {
+		if line != "" {
+			notes = append(notes, fmt.Sprintf("In %s, %s.", side, line))
+		}
+	}
+	return notes
 }
 
 // A group holds the trials of one system in one matrix cell.

@@ -11,6 +11,7 @@ import (
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
+	"nines/internal/measurement/machinekind"
 	"nines/results"
 )
 
@@ -20,10 +21,15 @@ import (
 // The format cannot mark a value, so a line lacks the invalid ones. A metric that is infinite, only a bound or a weak
 // percentile in one repeat is omitted from all of them.
 func BenchLines(summaries []analysis.Summary) []results.BenchLine {
-	all := view.WholeTrials(view.Of(summaries).Trials)
+	run := view.Of(summaries)
+	all := view.WholeTrials(run.Trials)
+	unequal := len(machinekind.Of(run.Facts())) > 1
 	lines := make([]results.BenchLine, len(all))
 	cells := map[string][]int{}
 	for i, trial := range all {
+		if unequal {
+			lines[i].Machine = trial[0].Facts.Machine
+		}
 		if trial[0].Facts.Expect == "" { // a negative control is no benchmark
 			lines[i].Name = benchName(trial)
 			name := fmt.Sprint(lines[i].Name)

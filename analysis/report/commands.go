@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"nines/analysis"
@@ -107,6 +108,7 @@ func WriteClaims(dir string, r *claims.Report) error {
 type Part struct {
 	Run       string             `json:"run"` // its directory, which is named after the scenario
 	Summaries []analysis.Summary `json:"trials"`
+	Warnings  []string           `json:"warnings,omitempty"` // that it is incomplete, or comes from unequal machines
 }
 
 func seriesSummary(parts []Part) section.Summary {
@@ -114,7 +116,25 @@ func seriesSummary(parts []Part) section.Summary {
 	for _, p := range parts {
 		runs = append(runs, section.NamedRun{Name: p.Run, Summaries: p.Summaries})
 	}
-	return section.SeriesSummary(runs)
+	s := section.SeriesSummary(runs)
+	s.Warnings = append(s.Warnings, warningsOf(parts)...)
+	return s
+}
+
+// warningsOf states a warning once if every run has it, and otherwise names its run.
+func warningsOf(parts []Part) []section.Message {
+	var lines []string
+	for _, p := range parts {
+		for _, line := range p.Warnings {
+			if slices.ContainsFunc(parts, func(other Part) bool { return !slices.Contains(other.Warnings, line) }) {
+				line = "in " + p.Run + ", " + line
+			}
+			if !slices.Contains(lines, line) {
+				lines = append(lines, line)
+			}
+		}
+	}
+	return section.RunWarnings(lines)
 }
 
 // EndingSeries prints one summary for several runs.
@@ -136,7 +156,7 @@ func WriteSeries(dir, name string, parts []Part) error {
 	}
 	verdict, thresholds := section.Summary{}.WithThresholds(all)
 	m := render.NewMarkdown(name)
-	m.Messages(verdict.Headline...)
+	m.Messages(append(warningsOf(parts), verdict.Headline...)...)
 	m.Parts(section.Part{Tables: append(thresholds, seriesSummary(parts).Tables...)})
 	for _, p := range parts {
 		m.Link(p.Run, p.Run, results.TablesFile)

@@ -45,6 +45,8 @@ type View struct {
 	Verbose bool
 	// Warnings are about the run as a whole: see [results.Manifest.Warnings].
 	Warnings []string
+	// Incomplete is [results.Manifest.Incomplete], with which the summary begins.
+	Incomplete string
 }
 
 // A Place names a file or a command that provides more detail.
@@ -52,6 +54,7 @@ type Place struct{ Name, Path string }
 
 func (v View) print(w io.Writer, s section.Summary) error {
 	s.Warnings = append(s.Warnings, section.RunWarnings(v.Warnings)...)
+	s.Headline = append(section.Incomplete(v.Incomplete), s.Headline...)
 	var links []render.Link
 	for _, p := range v.Rest {
 		links = append(links, render.Link(p))

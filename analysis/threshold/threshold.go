@@ -53,6 +53,9 @@ func (t Threshold) String() string { return t.text }
 // UsesBaseline reports whether the threshold compares with a baseline run.
 func (t Threshold) UsesBaseline() bool { return t.criterion.Baseline }
 
+// Pools reports whether the threshold applies to a median or a comparison, so that further trials could undo a breach.
+func (t Threshold) Pools() bool { return !t.criterion.EverySample() }
+
 // Inverse returns the threshold that was probably meant by one that states the bad case,
 // such as "gap_max > 500ms". For any other threshold it returns "".
 func (t Threshold) Inverse() string { return t.criterion.Inverse() }

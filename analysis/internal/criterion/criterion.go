@@ -121,8 +121,8 @@ func (c *Criterion) compares() bool { return c.Right != nil || c.Baseline }
 // constant reports whether the bound is a number.
 func (c *Criterion) constant() bool { return !c.compares() && c.Words == nil }
 
-// everySample reports whether each trial or injection must meet the bound by itself.
-func (c *Criterion) everySample() bool { return !c.compares() && !c.Left.Median }
+// EverySample reports whether each trial or injection must meet the bound by itself.
+func (c *Criterion) EverySample() bool { return !c.compares() && !c.Left.Median }
 
 // coversEverySystem reports whether a system is inconclusive if it has no such fault, or nothing to be compared
 // with. A [Limit] skips it.

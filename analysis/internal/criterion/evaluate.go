@@ -116,7 +116,7 @@ func (c *Criterion) finish(r Result, subject string, from ...*group) Result {
 			failed := i == 0 && view.CountsAgainst(t) && c.Left.Metric.ID != verdict
 			unfinished := view.UnfinishedOperation(t)
 			if i == 0 && r.Status != Fail && unfinished != nil && unfinished.Status == analysis.OperationFailed {
-				return Result{Subject: subject, Status: Fail, Certain: c.everySample(), Detail: "trial " + t.Facts.Trial + ": " + whyUnfinished(unfinished)}
+				return Result{Subject: subject, Status: Fail, Certain: c.EverySample(), Detail: "trial " + t.Facts.Trial + ": " + whyUnfinished(unfinished)}
 			}
 			if r.Status == Pass && (failed || unfinished != nil || t.Facts.Interrupted != nil || t.Facts.Failure != "") {
 				r.withhold("trial " + t.Facts.Trial + ": " + whyFailed(t))
@@ -130,6 +130,7 @@ func (c *Criterion) finish(r Result, subject string, from ...*group) Result {
 	c.doubtUnequalParts(&r, from)
 	c.doubtGuesses(&r, from)
 	c.doubtMixedCosts(&r, from)
+	r.Detail += c.unequalMachines(from)
 	r.Detail += c.remark(r.Status, from[0])
 	if r.Status == Pass {
 		r.Detail += c.omission(from[0])

@@ -7,12 +7,14 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/measurement/machinekind"
 	"nines/results"
 )
 
@@ -28,6 +30,21 @@ func (c *Criterion) remark(status Status, g *group) string {
 		return "; the value includes the send lag of nines itself"
 	case status == Inconclusive:
 		return c.labelsBeyondBound(g)
+	}
+	return ""
+}
+
+// unequalMachines says that a speed is pooled or compared over several kinds of machine.
+func (c *Criterion) unequalMachines(from []*group) string {
+	if !slices.Contains(flaws.SpeedGroups(), c.Left.Metric.Group) {
+		return ""
+	}
+	var trials []*results.Facts
+	for _, g := range from {
+		trials = append(trials, view.FactsOf(g.trials)...)
+	}
+	if kinds := machinekind.Unequal(trials); kinds != "" {
+		return "; measured on unequal machines (" + kinds + ")"
 	}
 	return ""
 }

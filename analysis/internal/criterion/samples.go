@@ -82,7 +82,7 @@ func (c *Criterion) collect(t *Term, trials []*analysis.Summary) (all groups) {
 	if !t.PerInjection {
 		return all
 	}
-	if c.everySample() {
+	if c.EverySample() {
 		return c.mergeFaults(all, t)
 	}
 	// Drop the empty group of a fault that a system does not support, unless the system has no samples

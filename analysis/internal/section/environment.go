@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/analysis/compare"
+	"nines/internal/base/shellword"
 	"nines/results"
 )
 
@@ -63,9 +64,14 @@ func Environment(m results.Manifest) []Fact {
 	} else if len(m.Trials) > 0 {
 		all.add("ended", "not yet, or interrupted")
 	}
-	all = append(all, Machine(m.Machine)...)
-	if l := m.Machine.Load; m.Machine.Cores > 0 {
-		all.add("load average before the run", fmt.Sprintf("%.2f, %.2f, %.2f (1, 5 and 15 minutes)", l[0], l[1], l[2]))
+	if m.Merged == nil {
+		all = append(all, Machine(m.Machine)...)
+		if l := m.Machine.Load; m.Machine.Cores > 0 {
+			all.add("load average before the run", fmt.Sprintf("%.2f, %.2f, %.2f (1, 5 and 15 minutes)", l[0], l[1], l[2]))
+		}
+	}
+	for _, s := range m.Merged {
+		all.add("slice "+s.Slice.String(), describeSlice(s))
 	}
 	all.add("nines", Version(m.Versions))
 	all.add("Go", m.Versions.Go)
@@ -75,6 +81,17 @@ func Environment(m results.Manifest) []Fact {
 		}
 	}
 	return all
+}
+
+func describeSlice(s results.MergedSlice) string {
+	if s.Machine == nil {
+		return "missing; to run it: " + shellword.Join(s.ToComplete...)
+	}
+	text := s.Machine.Host + ": " + s.Machine.OfTrial().Kind()
+	if s.ToComplete != nil {
+		text += "; incomplete; to resume it: " + shellword.Join(s.ToComplete...)
+	}
+	return text
 }
 
 // Libraries lists the modules that nines was built with.

@@ -9,6 +9,7 @@ import (
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
+	"nines/internal/measurement/machinekind"
 	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
@@ -23,6 +24,20 @@ const (
 // analysed histories. A run that was made to answer one question shows that answer first, and of the
 // general tables only the results of each system.
 func (r *Report) Summary() Summary {
+	s := r.summary()
+	s.Headline = slices.Concat(Incomplete(r.Manifest.Incomplete()), s.Headline, RunWarnings(machinekind.Warnings(r.All.Facts())))
+	return s
+}
+
+// Incomplete formats [results.Manifest.Incomplete] for a headline.
+func Incomplete(why string) []Message {
+	if why == "" {
+		return nil
+	}
+	return []Message{{Severity: view.Warning, Label: "Incomplete", Text: sentence(why)}}
+}
+
+func (r *Report) summary() Summary {
 	switch {
 	case r.Search != nil:
 		return SearchSummary(*r.Search, r.All, r.Manifest.Scenario)

@@ -84,6 +84,18 @@ func Group(trials []*analysis.Summary, name func(*results.Facts) string) (system
 	return systems
 }
 
+// Facts returns the facts of each trial.
+func (r *Run) Facts() []*results.Facts { return FactsOf(r.Trials) }
+
+// FactsOf returns the facts of each trial.
+func FactsOf(trials []*analysis.Summary) []*results.Facts {
+	all := make([]*results.Facts, len(trials))
+	for i, t := range trials {
+		all[i] = &t.Facts
+	}
+	return all
+}
+
 // Any reports whether the facts of some trial meet a condition.
 func (r *Run) Any(is func(*results.Facts) bool) bool {
 	return slices.ContainsFunc(r.Trials, func(t *analysis.Summary) bool { return is(&t.Facts) })

@@ -93,6 +93,9 @@ func statuses() map[compare.Outcome]threshold.Status {
 
 // whyIncomplete says which trials of a run are missing, or returns "".
 func whyIncomplete(run *compare.Run) string {
+	if slice := run.Manifest.Slice; !slice.IsZero() {
+		return fmt.Sprintf("%s is only slice %s of a run", run.Dir, slice)
+	}
 	if planned := len(run.Manifest.Trials); planned > len(run.Trials) {
 		return fmt.Sprintf("only %d of the %d trials in %s are complete", len(run.Trials), planned, run.Dir)
 	}

@@ -39,9 +39,14 @@ func OfTrials(all []analysis.Summary) error {
 	return nil
 }
 
-// OfRun is like [OfTrials], but judges a saturation search by whether its knees were confirmed.
+// OfRun is like [OfTrials], but judges a saturation search by whether its knees were confirmed. A merged run
+// is invalid if it lacks a slice.
 func OfRun(run *results.Run, all []analysis.Summary) error {
-	search := run.Manifest().Search
+	m := run.Manifest()
+	if m.Merged != nil && m.Incomplete() != "" {
+		return Worse(OfTrials(all), Status(Invalid))
+	}
+	search := m.Search
 	if search == nil {
 		return OfTrials(all)
 	}

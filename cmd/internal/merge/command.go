@@ -10,6 +10,7 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/explore"
+	"nines/cmd/internal/mergerun"
 	"nines/cmd/internal/sliceset"
 	"nines/cmd/internal/thresholdreport"
 	"nines/internal/run/assembly"
@@ -80,6 +81,8 @@ func merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	switch r.Kind {
 	case sliceset.Search:
 		return explore.Merge(ctx, t, r)
+	case sliceset.Run, sliceset.Series:
+		return mergerun.Merge(ctx, t, r)
 	default:
 		return fmt.Errorf("no command merges directories that have a %s", r.Kind)
 	}

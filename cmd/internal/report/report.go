@@ -75,9 +75,5 @@ func (c *request) together(ctx context.Context, t console.Terminal, s *runner.Se
 	if err := s.ReportAgain(ctx); err != nil {
 		return err
 	}
-	var code error
-	for _, p := range s.Parts {
-		code = exit.Worse(code, exit.OfTrials(p.Summaries))
-	}
-	return s.Conclude(c.Output, t, nil, code)
+	return s.Conclude(c.Output, t, nil, s.Status())
 }

@@ -24,8 +24,13 @@ import (
 // CreatePlanned creates the results directory of a run, with every trial listed as planned. command is
 // the command line that repeats the run.
 func CreatePlanned(dir string, s *scenario.Scenario, command []string, target *kubetarget.Target) (run *results.Run, undo func() bool, err error) {
-	m := results.Manifest{Command: command}
-	for _, p := range assembly.List(s) {
+	return Share{}.Create(dir, s, command, target)
+}
+
+// Create is [CreatePlanned] for the trials of the share.
+func (share Share) Create(dir string, s *scenario.Scenario, command []string, target *kubetarget.Target) (run *results.Run, undo func() bool, err error) {
+	m := results.Manifest{Command: command, Slice: share.Slice, Trials: []results.Entry{}}
+	for _, p := range share.Of(assembly.List(s)) {
 		m.Trials = append(m.Trials, results.Entry{Trial: p.Name, System: p.Label, Repeat: p.Repeat, State: results.Planned})
 	}
 	return Create(dir, s, WithKubernetes(m, s, target))
@@ -40,7 +45,7 @@ func Create(dir string, s *scenario.Scenario, m results.Manifest) (run *results.
 		return nil, nil, fmt.Errorf("write the effective scenario: %w", err)
 	}
 	if dir == "" {
-		dir = UnusedName(filepath.Join("results", s.Name+"-"+time.Now().Format("20060102-150405")))
+		dir = UnusedName(filepath.Join("results", s.Name+"-"+time.Now().Format("20060102-150405")+m.Slice.Suffix()))
 	}
 	m.Name, m.Scenario, m.Seed = s.Name, string(text), s.Seed
 	if outside := assembly.OutsideOf(s); outside != nil && len(m.Command) > 0 {

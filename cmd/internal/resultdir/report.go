@@ -20,6 +20,7 @@ import (
 	"nines/internal/base/humanize"
 	"nines/internal/base/longjson"
 	"nines/internal/base/shellword"
+	"nines/internal/measurement/machinekind"
 	"nines/results"
 )
 
@@ -88,7 +89,7 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 			Systems  json.Marshaler     `json:"systems"`
 			Trials   []analysis.Summary `json:"trials"`
 			Warnings []string           `json:"warnings,omitempty"`
-		}{run.Dir(), report.SystemsJSON(all), trials, m.Warnings()}, "timeline", 3, timelines...)
+		}{run.Dir(), report.SystemsJSON(all), trials, slices.Concat(Limitations(&m, all), m.Warnings())}, "timeline", 3, timelines...)
 	}
 	if o.Quiet {
 		return nil
@@ -107,11 +108,24 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 	v.Verbose = o.Verbose
 	v.Scenario = m.Scenario
 	v.Warnings = m.Warnings()
+	v.Incomplete = m.Incomplete()
 	if search != nil {
 		return report.EndingKnees(console.Styled(w), saturation.Of(all, *search), all, v)
 	}
 	v.Command = m.Command
 	return report.Ending(console.Styled(w), all, v)
+}
+
+// Limitations returns the warnings about a run that come from its division into slices.
+func Limitations(m *results.Manifest, all []analysis.Summary) (lines []string) {
+	if why := m.Incomplete(); why != "" {
+		lines = append(lines, why)
+	}
+	facts := make([]*results.Facts, len(all))
+	for i := range all {
+		facts[i] = &all[i].Facts
+	}
+	return append(lines, machinekind.Warnings(facts)...)
 }
 
 func allTables(w io.Writer, run *results.Run, all []analysis.Summary, years []*project.Projection) error {
@@ -195,9 +209,14 @@ func ResumeHint(run *results.Run) string {
 
 // ResumeCommand returns the command that continues a run with the binary of the command that started it.
 func ResumeCommand(started []string, dir string) string {
+	return shellword.Join(ResumeWords(started, dir)...)
+}
+
+// ResumeWords returns the words of [ResumeCommand].
+func ResumeWords(started []string, dir string) []string {
 	binary := "nines"
 	if len(started) > 0 {
 		binary = started[0]
 	}
-	return shellword.Join(binary, "run", "--resume", dir)
+	return []string{binary, "run", "--resume", dir}
 }

@@ -10,10 +10,10 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"nines/analysis"
 	"nines/cmd/internal/exit"
+	"nines/internal/base/buildid"
 	"nines/results"
 )
 
@@ -49,18 +49,19 @@ func hasMore(dir string, samples int64) bool {
 	return err == nil && n > samples // an unreadable file counts as small, and fails later in the analysis
 }
 
-// binaryID identifies this build of nines by the size and modification time of its file. It is "" if
-// they are unknown.
+// binaryID identifies this build of nines by the size and the ID of its file, which a copy on another machine has
+// too. It is "" if they are unknown.
 func binaryID() string {
 	exe, err := os.Executable()
 	if err != nil {
 		return ""
 	}
 	f, err := os.Stat(exe)
-	if err != nil {
+	id := buildid.Self()
+	if err != nil || id == buildid.Unknown {
 		return ""
 	}
-	return fmt.Sprintf("%d bytes of %s", f.Size(), f.ModTime().UTC().Format(time.RFC3339Nano))
+	return fmt.Sprintf("%d bytes with ID %s", f.Size(), id)
 }
 
 // SummarizeAll analyses the trials, reusing summaries that this build wrote. It uses one worker for

@@ -43,6 +43,7 @@ type Command struct {
 	Jobs runner.Jobs `placeholder:"N|auto" group:"Scenario:" help:"Run up to N fault trials of local servers at once, or with auto as many as the machine has capacity for. Their latency is not reported. Default: 1."`
 
 	Maelstrom []string `sep:"none" predictor:"file" placeholder:"COMMAND" group:"Scenario:" help:"Run this Maelstrom node instead of the scenario's systems, and beside those of --systems. The default scenario is then maelstrom, for lin-kv nodes. May be repeated."`
+	cmdline.SliceFlag
 	cmdline.HostFlags
 	endpointFlags
 	PodFlags
@@ -79,6 +80,7 @@ func (*Command) Help() string {
 			"nines run literature",
 			"nines run postmortems",
 			"nines run servers --systems etcd --dry-run",
+			"nines run failover-table --slice 2/6 --dry-run",
 			"nines run --resume results/quickstart-20260101-120000",
 		) +
 		cmdline.ExitCodes(cmdline.Codes{
@@ -104,8 +106,9 @@ func (c *Command) run(ctx context.Context, t console.Terminal, checks *threshold
 	r := runner.Request{Options: c.Options(c.Out, c.KubeFlags, c.MetricsFlags, c.Output), Resume: c.Resume, Live: c.Live, Jobs: c.Jobs, Checks: checks}
 	c.Checks = checks
 	r.Outside = c.Outside
+	r.Slice = c.Slice
 	r.ValidateOnly = c.ValidateOnly
-	if !c.ValidateOnly {
+	if !c.ValidateOnly && c.Slice.IsZero() { // a slice refuses an existing cluster without contacting it
 		c.discover = func(from overrides.Source, sets []scenario.Set) []scenario.Set { return wholeCluster(ctx, from, sets) }
 	}
 	if c.Resume != "" {
@@ -138,6 +141,9 @@ func (c *Command) scenarioFlags() (flags []string) {
 	}
 	if c.Set != nil {
 		flags = append(flags, "--set")
+	}
+	if !c.Slice.IsZero() {
+		flags = append(flags, "--slice")
 	}
 	if c.Out != "" {
 		flags = append(flags, "--out")

@@ -19,7 +19,8 @@ type DryRun struct {
 	Kubernetes   *results.KubernetesTarget `json:"kubernetes,omitempty"`
 	ExistingPods podGroups                 `json:"existing_pods,omitempty"`
 	Runs         []dryScenario             `json:"runs"`
-	duration     time.Duration
+	drySplit
+	duration time.Duration
 }
 
 type dryScenario struct {
@@ -42,12 +43,14 @@ type dryGroup struct {
 func newDryRun(cluster *results.KubernetesTarget, runs []Pending, existing podGroups) (*DryRun, error) {
 	d := &DryRun{Kubernetes: cluster, ExistingPods: existing, duration: Duration(runs...)}
 	for _, r := range runs {
-		s := dryScenario{Name: r.Scenario.Name, outline: outline(r.Scenario, r.Jobs)[0], search: r.Search != nil}
+		s := dryScenario{Name: r.Scenario.Name, Groups: []dryGroup{}, outline: outline(r.Scenario, r.Jobs)[0], search: r.Search != nil}
 		s.Warnings = assembly.Warnings(r.Scenario)
 		if s.search {
 			s.outline = strings.Join(SearchOutline(r.Scenario, *r.Search), "\n")
 		} else if r.resumed != nil {
 			s.outline += fmt.Sprintf("\n%s left in %s", humanize.Count(len(r.Trials), "trial"), r.resumed.Dir())
+		} else if !r.slice.IsZero() {
+			s.outline += "\n" + describeSlice(r.slice, r.Trials, r.Jobs)
 		}
 		for _, notice := range Notices(r.Scenario) {
 			s.outline += "\n" + notice
@@ -127,6 +130,7 @@ func (d *DryRun) print(w io.Writer, o console.Mode) error {
 	if len(d.Runs) > 1 {
 		fmt.Fprintf(&b, "\nTotal time: about %s for %s.\n", console.Estimate(d.duration), humanize.Count(len(d.Runs), "run"))
 	}
+	d.drySplit.print(&b)
 	_, err := io.WriteString(w, b.String())
 	return err
 }

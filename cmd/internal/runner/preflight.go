@@ -14,6 +14,7 @@ import (
 	"nines/cmd/internal/kubetarget"
 	"nines/internal/base/buildid"
 	"nines/internal/base/environ"
+	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -40,12 +41,13 @@ type Pending struct {
 	Search   *results.Search // set for a saturation search, in which each element of trials is a template for many trials
 	Warnings []string        // see [Plan.Warnings]
 	Jobs     Jobs            // for the estimate of its duration
+	slice    slicing.Slice
 }
 
 // PendingOf lists all trials of new runs.
 func PendingOf(plans ...Plan) (all []Pending) {
 	for _, p := range plans {
-		all = append(all, Pending{Scenario: p.Scenario, Trials: assembly.Plan(p.Scenario), Warnings: p.Warnings})
+		all = append(all, Pending{Scenario: p.Scenario, Trials: p.Share.Of(assembly.Plan(p.Scenario)), Warnings: p.Warnings, slice: p.Share.Slice})
 	}
 	return all
 }
@@ -58,6 +60,9 @@ type Options struct {
 	DryRun     bool
 	Yes        bool // do not ask before injecting faults into existing pods
 	Output     console.Mode
+	Slice      slicing.Slice // makes [Run] do one slice of its plans, by [Split]
+
+	split drySplit // for the dry run
 }
 
 // Preflight refuses runs that are too large for the machine, and pins the Kubernetes cluster if they use
@@ -128,6 +133,7 @@ func (f Options) review(ctx context.Context, t console.Terminal, target *kubetar
 		if err != nil {
 			return err
 		}
+		d.drySplit = f.split
 		if err := d.print(t.Out, f.Output); err != nil {
 			return err
 		}

@@ -15,6 +15,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/trialproc"
 	"nines/internal/base/buildid"
 	"nines/internal/run/assembly"
@@ -55,6 +56,9 @@ func (h *LockedRun) open(dir string, outside ...scenario.SystemEntry) (s *scenar
 	if s, err = resumableScenario(h.Run, now, outside...); err != nil {
 		return nil, err
 	}
+	if err := h.Run.ResumeOn(now); err != nil {
+		return nil, err
+	}
 	return s, h.Run.Resume(time.Now(), now.Kernel)
 }
 
@@ -64,6 +68,9 @@ func resumableScenario(run *results.Run, here results.Machine, outside ...scenar
 	m := run.Manifest()
 	if m.Search != nil {
 		return nil, exit.BadInput(fmt.Errorf("%s is a saturation search, which cannot be resumed; start again with: %s", run.Dir(), m.CommandLine()))
+	}
+	if m.Merged != nil {
+		return nil, exit.BadInput(fmt.Errorf("%s was merged from slices, and cannot be resumed: complete the slices, and merge them again", run.Dir()))
 	}
 	path := run.Path(results.ManifestFile)
 	s, err := scenario.Recall(path, []byte(m.Scenario), assembly.Catalog(outside...))
@@ -76,7 +83,9 @@ func resumableScenario(run *results.Run, here results.Machine, outside ...scenar
 		return nil, exit.BadInput(fmt.Errorf("%s was started by another version (%s), so the trials would not be comparable; resume with that version, or start again with: %s",
 			run.Dir(), how, m.CommandLine()))
 	}
-	if how := otherMachine(m.Machine, here); how != "" {
+	// The trials of a run are spread over machines anyway if it has slices.
+	mayMove := err == nil && !m.Slice.IsZero() && !hasBegunGroup(run, s)
+	if how := otherMachine(*cmp.Or(m.ResumedOn, &m.Machine), here); how != "" && !mayMove {
 		return nil, exit.BadInput(fmt.Errorf("%s was started on another machine (%s), so the trials would not be comparable; resume on that machine, or start again with: %s",
 			run.Dir(), how, m.CommandLine()))
 	}
@@ -149,7 +158,9 @@ func pendingIn(dir string, outside ...scenario.SystemEntry) (all []Pending, err 
 		if r.Scenario, err = resumableScenario(r.resumed, results.ThisMachine(dir), outside...); err != nil {
 			return nil, err
 		}
-		if _, r.Trials, err = splitComplete(dir, assembly.Plan(r.Scenario)); err != nil {
+		share := resultdir.ShareOf(r.resumed)
+		r.slice = share.Slice
+		if _, r.Trials, err = splitComplete(dir, share.Of(assembly.Plan(r.Scenario))); err != nil {
 			return nil, err
 		}
 		all = append(all, r)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"time"
 
 	"nines/analysis/claims"
 	"nines/bench/scenario"
@@ -46,6 +47,9 @@ func (e *StuckError) Error() string { return e.Summary }
 
 // Run runs the trials of a request and reports them.
 func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
+	if err := c.divide(); err != nil {
+		return err
+	}
 	runs := PendingOf(c.Plans...)
 	if c.Resume != "" {
 		if runs, err = pendingIn(c.Resume, c.Outside...); err != nil {
@@ -55,9 +59,10 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 		return errLiveOne
 	}
 	for i := range runs {
-		if runs[i].Jobs = c.Jobs.orAsStarted(runs[i].resumed); c.Live || c.Metrics != "" {
-			runs[i].Jobs = 1
-		}
+		runs[i].Jobs = c.jobsOf(runs[i].resumed)
+	}
+	if len(runs) > 0 && !runs[0].slice.IsZero() {
+		c.Checks.Defer()
 	}
 	if err := c.Checks.Prepare(c.thresholdPlans(runs)...); err != nil {
 		for _, r := range runs { // a threshold may name a system that is n/a
@@ -98,17 +103,39 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 		defer show.Live.Close()
 		show.Line("live: %s", show.Live.URL())
 	}
-	for _, line := range append(outline(s, runs[0].Jobs), "results: "+held.Run.Dir()) {
+	for _, line := range append(held.outline(s, runs[0].Jobs), "results: "+held.Run.Dir()) {
 		show.Line("%s", line)
 	}
-	all, err := (&scheduler{LockedRun: held, show: show, last: true, stopIfStuck: c.StopIfStuck}).runMissing(ctx, s)
+	return c.alone(ctx, t, held, s, show)
+}
+
+// alone executes the only run of a request, evaluates its thresholds, and prints its results.
+func (c *Request) alone(ctx context.Context, t console.Terminal, held *LockedRun, s *scenario.Scenario, show *console.Display) error {
+	if err := c.Checks.SaveDeferred(held.Run.Dir()); err != nil {
+		return err
+	}
+	slice := held.Run.Manifest().Slice
+	if resultdir.IsEmptySlice(held.Run) {
+		show.Close()
+		return errors.Join(held.Run.End(time.Now()), ReportEmptySlice(t.Out, c.Output, held.Run.Dir(), slice, "systems", "trials"))
+	}
+	// A slice never keeps an interrupted trial, because it could not be resumed then.
+	all, err := (&scheduler{LockedRun: held, show: show, last: slice.IsZero(), stopIfStuck: c.StopIfStuck}).runMissing(ctx, s)
 	show.Close()
-	if len(all) == 0 && held.Undo() {
+	if len(all) == 0 && slice.IsZero() && held.Undo() {
 		return fmt.Errorf("%w (nothing was kept)", err)
 	}
 	c.Checks.Evaluate(held.Run.Dir(), all)
 	c.Checks.Record(held.Run.Dir(), err == nil && ctx.Err() == nil && !resultdir.Interrupted(held.Run))
 	return resultdir.Conclude(ctx, t, c.Output, held.Run, all, err)
+}
+
+// jobsOf returns the value of --jobs that applies to a run. resumed is nil for a new one.
+func (c *Request) jobsOf(resumed *results.Run) Jobs {
+	if c.Live || c.Metrics != "" {
+		return 1
+	}
+	return c.Jobs.orAsStarted(resumed)
 }
 
 func (c *Request) display(t console.Terminal) *console.Display {
@@ -121,10 +148,7 @@ func (c *Request) display(t console.Terminal) *console.Display {
 // thresholdPlans describes the runs for their thresholds, with all trials, finished or not.
 func (c *Request) thresholdPlans(runs []Pending) (all []thresholdreport.Plan) {
 	for i, r := range runs {
-		p := thresholdreport.Plan{Thresholds: r.Scenario.Thresholds, Trials: thresholdreport.Planned(r.Scenario)}
-		if r.Scenario.IsRegression() { // they are part of its result
-			p.Thresholds = nil
-		}
+		p := thresholdreport.PlanOf(r.Scenario)
 		for k, t := range assembly.List(r.Scenario) {
 			if len(r.Trials) > 1 && !c.Live && c.Metrics == "" && c.Jobs.orAsStarted(r.resumed).shares(t) {
 				p.Trials[k].Facts.Shared = new(results.Sharing)
@@ -151,7 +175,7 @@ func (c *Request) begin(ctx context.Context, target *kubetarget.Target, show *co
 		return reopen(ctx, c.Resume, show, c.Outside...)
 	}
 	s := c.Plans[0].Scenario
-	run, undo, err := resultdir.CreatePlanned(c.Out, s, c.Plans[0].Command, target)
+	run, undo, err := c.Plans[0].Share.Create(c.Out, s, c.Plans[0].Command, target)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -189,11 +213,10 @@ func (c *Request) together(ctx context.Context, t console.Terminal, s *Series, s
 	show.Line("%s; results: %s", humanize.Count(len(s.members), "run"), s.Dir)
 	s.jobs = c.Jobs
 	s.checks = c.Checks
+	if err := c.Checks.SaveDeferred(s.Dir); err != nil {
+		return err
+	}
 	err := s.Run(ctx, show)
 	show.Close()
-	var code error
-	for _, p := range s.Parts {
-		code = exit.Worse(code, exit.OfTrials(p.Summaries))
-	}
-	return s.Conclude(c.Output, t, err, code)
+	return s.Conclude(c.Output, t, err, s.Status())
 }

@@ -12,6 +12,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
 	"nines/internal/base/humanize"
 	"nines/internal/measurement/checkname"
 	"nines/internal/run/assembly"
@@ -46,7 +47,8 @@ func RunTrials(ctx context.Context, held *LockedRun, s *scenario.Scenario, show 
 // runMissing implements [RunTrials].
 func (c *scheduler) runMissing(ctx context.Context, s *scenario.Scenario) ([]analysis.Summary, error) {
 	defer console.AnnounceInterrupt(ctx, c.show)()
-	complete, missing, err := splitComplete(c.LockedRun.Run.Dir(), assembly.Plan(s))
+	plan := resultdir.ShareOf(c.Run).Of(assembly.Plan(s))
+	complete, missing, err := splitComplete(c.LockedRun.Run.Dir(), plan)
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +62,7 @@ func (c *scheduler) runMissing(ctx context.Context, s *scenario.Scenario) ([]ana
 		return nil, err
 	}
 	c.began = time.Now()
-	c.atOnce = jobs.speedup(assembly.Plan(s))
+	c.atOnce = jobs.speedup(plan)
 	c.queue = dispatcher{
 		admission: admission{jobs: jobs, cpus: runtime.GOMAXPROCS(0)},
 		limit:     jobs.Limit(missing, c.show.Watched()), meter: usage.MeterMachine("", c.began),

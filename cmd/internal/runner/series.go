@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
 
@@ -21,6 +23,7 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/humanize"
+	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -35,6 +38,11 @@ type Series struct {
 	members []member
 	Parts   []report.Part // the runs that have at least one trial
 	Undo    func() bool   // removes the directory if it holds no trial, and reports whether it did
+
+	slice      slicing.Slice
+	status     error    // the worst exit status of the runs
+	incomplete string   // see [results.Manifest.Incomplete]
+	partial    []string // the merged runs that lack trials
 }
 
 // A member is a run of a series that has not been started or resumed yet.
@@ -49,16 +57,21 @@ type Plan struct {
 	Name     string // its subdirectory in a series
 	Scenario *scenario.Scenario
 	Command  []string
-	Warnings []string // about the flags; those about the scenario follow from its values
+	Warnings []string        // about the flags; those about the scenario follow from its values
+	Share    resultdir.Share // set by [Split]
 }
 
 // NewSeries creates the directories of all runs up front, so that each can be resumed from its own
 // manifest.
 func NewSeries(dir, name string, command []string, plans []Plan, target *kubetarget.Target) (*Series, error) {
-	if dir == "" {
-		dir = resultdir.UnusedName(filepath.Join("results", name+"-"+time.Now().Format("20060102-150405")))
+	var slice slicing.Slice
+	if len(plans) > 0 {
+		slice = plans[0].Share.Slice
 	}
-	head := results.Series{Name: name, Command: command}
+	if dir == "" {
+		dir = resultdir.UnusedName(filepath.Join("results", name+"-"+time.Now().Format("20060102-150405")+slice.Suffix()))
+	}
+	head := results.Series{Name: name, Command: command, Slice: slice}
 	for _, p := range plans {
 		head.Runs = append(head.Runs, p.Name)
 	}
@@ -66,7 +79,7 @@ func NewSeries(dir, name string, command []string, plans []Plan, target *kubetar
 		return nil, exit.BadInput(err)
 	}
 	var undone []func() bool
-	s := &Series{Dir: dir, target: target, Undo: func() bool {
+	s := &Series{Dir: dir, target: target, slice: slice, Undo: func() bool {
 		empty := true
 		for _, undo := range undone {
 			empty = undo() && empty
@@ -80,13 +93,13 @@ func NewSeries(dir, name string, command []string, plans []Plan, target *kubetar
 		return syscall.Rmdir(dir) == nil
 	}}
 	for _, p := range plans {
-		run, undo, err := resultdir.CreatePlanned(filepath.Join(dir, p.Name), p.Scenario, p.Command, target)
+		run, undo, err := p.Share.Create(filepath.Join(dir, p.Name), p.Scenario, p.Command, target)
 		if err != nil {
 			s.Undo()
 			return nil, err
 		}
 		undone = append(undone, undo)
-		s.members = append(s.members, member{p.Name, assembly.Plan(p.Scenario), func(ctx context.Context) (*LockedRun, *scenario.Scenario, error) {
+		s.members = append(s.members, member{p.Name, p.Share.Of(assembly.Plan(p.Scenario)), func(ctx context.Context) (*LockedRun, *scenario.Scenario, error) {
 			h, err := LockRun(ctx, run, undo)
 			return h, p.Scenario, err
 		}})
@@ -112,7 +125,7 @@ func OpenSeries(dir string, show *console.Display, outside ...scenario.SystemEnt
 	} else if err != nil {
 		return nil, exit.BadInput(err)
 	}
-	s := &Series{Dir: dir, Undo: func() bool { return false }}
+	s := &Series{Dir: dir, slice: head.Slice, Undo: func() bool { return false }}
 	for _, name := range head.Runs {
 		s.members = append(s.members, member{name, nil, func(ctx context.Context) (*LockedRun, *scenario.Scenario, error) {
 			return reopen(ctx, filepath.Join(dir, name), show, outside...)
@@ -153,7 +166,10 @@ func (s *Series) one(ctx context.Context, m member, which string, show *console.
 	}
 	defer h.Release()
 	h.Target, h.jobs = s.target, s.jobs
-	for i, line := range outline(of, s.jobs.orAsStarted(h.Run)) {
+	if resultdir.IsEmptySlice(h.Run) {
+		return h.Run.End(time.Now())
+	}
+	for i, line := range h.outline(of, s.jobs.orAsStarted(h.Run)) {
 		if i == 0 {
 			line = which + line
 		}
@@ -166,17 +182,44 @@ func (s *Series) one(ctx context.Context, m member, which string, show *console.
 		if _, _, failed := resultdir.Finish(h.Run, all, err == nil); failed != nil {
 			return errors.Join(err, failed)
 		}
-		s.Parts = append(s.Parts, report.Part{Run: m.name, Summaries: all})
+		s.add(h.Run, all)
 	}
 	return err
 }
+
+// add notes the results of a run.
+func (s *Series) add(run *results.Run, all []analysis.Summary) {
+	m, name := run.Manifest(), filepath.Base(run.Dir())
+	s.status = exit.Worse(s.status, exit.OfRun(run, all))
+	s.incomplete = cmp.Or(s.incomplete, m.Incomplete())
+	if resultdir.LacksTrials(run) {
+		s.partial = append(s.partial, name)
+	}
+	if len(all) > 0 {
+		s.Parts = append(s.Parts, report.Part{Run: name, Summaries: all, Warnings: resultdir.Limitations(&m, all)})
+	}
+}
+
+// AddReport writes the report of one of the runs, if it has trials, and adds it to the combined results.
+func (s *Series) AddReport(run *results.Run, all []analysis.Summary) (err error) {
+	if len(all) > 0 {
+		_, err = resultdir.WriteReport(run, all, report.Other{})
+	}
+	s.add(run, all)
+	return err
+}
+
+// Status returns the exit status of the runs' trials.
+func (s *Series) Status() error { return s.status }
 
 // Conclude writes and prints the combined results of the series. It returns the given exit status
 // (code), unless the series failed or tests claims.
 func (s *Series) Conclude(o console.Mode, t console.Terminal, failed, code error) error {
 	head, _ := results.OpenSeries(s.Dir) // without it, the hint names the ordinary binary
 	switch goOn := resultdir.ResumeCommand(head.Command, s.Dir); {
-	case len(s.Parts) == 0 && s.Undo():
+	case len(s.Parts) == 0 && failed == nil && !s.slice.IsZero():
+		return ReportEmptySlice(t.Out, o, s.Dir, s.slice, "runs")
+	case len(s.Parts) == 0 && s.slice.IsZero() && s.Undo():
 		return fmt.Errorf("%w (nothing was kept)", failed)
 	case len(s.Parts) == 0:
 		return fmt.Errorf("%w (to resume: %s)", failed, goOn)
@@ -189,6 +232,9 @@ func (s *Series) Conclude(o console.Mode, t console.Terminal, failed, code error
 	}
 	if tested != nil {
 		err, code = s.presentClaims(o, t.Out, tested), claimsExit(tested)
+		if s.incomplete != "" {
+			code = exit.Worse(code, exit.Status(exit.Invalid))
+		}
 	} else {
 		err = s.present(o, t.Out)
 	}
@@ -232,11 +278,16 @@ func (s *Series) presentClaims(o console.Mode, w io.Writer, r *claims.Report) er
 	case o.Quiet:
 		return nil
 	}
-	return report.EndingClaims(console.Styled(w), r, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.Dir, results.ClaimsTables)}))
+	v := console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.Dir, results.ClaimsTables)})
+	v.Incomplete = s.incomplete
+	return report.EndingClaims(console.Styled(w), r, v)
 }
 
-// claims returns the tested claims with their verdicts, or nil if the series tests none.
+// claims returns the tested claims with their verdicts, or nil if the series tests none. A slice tests none.
 func (s *Series) claims() (*claims.Report, error) {
+	if !s.slice.IsZero() {
+		return nil, nil
+	}
 	var r claims.Report
 	err := results.ReadJSON(filepath.Join(s.Dir, results.ClaimsFile), "nines claims", &r)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -246,6 +297,9 @@ func (s *Series) claims() (*claims.Report, error) {
 	}
 	runs := map[string][]analysis.Summary{}
 	for _, p := range s.Parts {
+		if slices.Contains(s.partial, p.Run) { // its claims are inconclusive
+			continue
+		}
 		runs[p.Run] = p.Summaries
 		if r.AcceptPartialView {
 			runs[p.Run] = thresholdreport.AcceptingPartialViews(p.Summaries)
@@ -266,13 +320,9 @@ func (s *Series) ReportAgain(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if len(all) == 0 {
-			continue
-		}
-		if _, err := resultdir.WriteReport(run, all, report.Other{}); err != nil {
+		if err := s.AddReport(run, all); err != nil {
 			return err
 		}
-		s.Parts = append(s.Parts, report.Part{Run: m.name, Summaries: all})
 	}
 	if len(s.Parts) == 0 {
 		return exit.BadInput(fmt.Errorf("%s has no complete trial: there is nothing to report", s.Dir))

@@ -81,6 +81,9 @@ func (c *Checks) junit(ended error, secrets *redact.Secrets) ([]byte, error) {
 	for _, r := range c.results {
 		thresholds = append(thresholds, thresholdCase(&r))
 	}
+	if c.deferred {
+		thresholds = append(thresholds, c.deferredCases()...)
+	}
 	for _, r := range c.runs {
 		for i := range r.trials {
 			s := &r.trials[i]

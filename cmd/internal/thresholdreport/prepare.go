@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"nines/analysis/threshold"
+	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 )
@@ -16,6 +17,14 @@ type Plan struct {
 	Name       string // the run's directory name, if the command has several runs
 	Thresholds []string
 	Trials     []threshold.PlannedTrial
+}
+
+// PlanOf describes the run of a scenario, with all its trials.
+func PlanOf(s *scenario.Scenario) Plan {
+	if s.IsRegression() { // its thresholds are part of its result
+		return Plan{Trials: Planned(s)}
+	}
+	return Plan{Thresholds: s.Thresholds, Trials: Planned(s)}
 }
 
 // Prepare rejects thresholds that the planned runs cannot pass, and reads the baseline. With several
@@ -49,6 +58,9 @@ func (c *Checks) Prepare(plans ...Plan) error {
 			c.warn(t.String(), t.failOn, plans[i].Trials)
 		}
 	}
+	if c.deferred && c.Baseline == "" { // only nines merge needs it
+		return nil
+	}
 	return c.readBaselines(plans)
 }
 
@@ -81,7 +93,7 @@ func (c *Checks) readBaselines(plans []Plan) error {
 				continue
 			}
 			if used = true; c.Baseline == "" {
-				return exit.BadInput(errNoBaseline(t.Threshold))
+				return exit.BadInput(c.errNoBaseline(t.Threshold))
 			}
 			if r.baseline.Trials == nil {
 				var err error
@@ -100,7 +112,10 @@ func (c *Checks) readBaselines(plans []Plan) error {
 	return nil
 }
 
-func errNoBaseline(t threshold.Threshold) error {
+func (c *Checks) errNoBaseline(t threshold.Threshold) error {
+	if c.merges {
+		return fmt.Errorf("threshold %q needs a baseline: add --baseline DIR", t)
+	}
 	return fmt.Errorf("threshold %q needs a baseline: use nines run --baseline DIR, or nines compare BASELINE DIR; "+
 		"to record the first baseline, leave the threshold out (--set thresholds= removes those of a scenario)", t)
 }

@@ -50,6 +50,8 @@ type Checks struct {
 	results  []Result
 	searches []testCase // the results of nines explore
 	notes    []string   // how a run differs from its baseline
+	deferred bool       // see [Checks.Defer]
+	merges   bool       // see [Checks.AdoptDeferred]
 
 	alternatives []Alternative
 }
@@ -80,6 +82,7 @@ type Result struct {
 	Threshold string
 	Run       string
 	shown     bool     // the command has already printed it
+	pooled    bool     // see [threshold.Threshold.Pools]
 	warnings  []string // the likely mistakes in the threshold
 }
 
@@ -191,7 +194,7 @@ func (c *Checks) Evaluate(dir string, trials []analysis.Summary) {
 // noteDifferences records the settings and machines in which a run differs from its baseline, as
 // nines compare does: they may be the cause of a change.
 func (c *Checks) noteDifferences(r *run, dir string) {
-	if r.baseline.Trials == nil {
+	if r.baseline.Trials == nil || c.deferred {
 		return
 	}
 	current, err := resultdir.ReadForComparison(dir)
@@ -237,7 +240,12 @@ func (c *Checks) evaluate(r *run, trials, baseline []analysis.Summary) {
 		baseline = AcceptingPartialViews(baseline)
 	}
 	for _, result := range explore.Regressions(trials) {
-		c.results = append(c.results, Result{Result: result, Threshold: regressionTest, Run: r.name})
+		if !c.deferred || result.Status == threshold.Fail {
+			c.results = append(c.results, Result{Result: result, Threshold: regressionTest, Run: r.name})
+		}
+	}
+	if c.deferred {
+		return
 	}
 	for _, t := range r.checks {
 		text := t.String()
@@ -246,7 +254,7 @@ func (c *Checks) evaluate(r *run, trials, baseline []analysis.Summary) {
 		}
 		warnings := threshold.Warnings(t.String(), t.failOn, nil)
 		for _, result := range c.decide(t.Threshold, trials, baseline) {
-			c.results = append(c.results, Result{Result: result, Threshold: text, Run: r.name, warnings: warnings})
+			c.results = append(c.results, Result{Result: result, Threshold: text, Run: r.name, warnings: warnings, pooled: t.Pools()})
 		}
 	}
 }

@@ -1,0 +1,202 @@
+// Package mergerun merges the slices of nines run: those of one scenario, or of a series. [Read] and [Run.Write] also
+// serve commands whose steps are runs.
+//
+// It trusts the manifest of a slice only for which trials the slice was given. It does not repeat the assignment, so it
+// merges any division of the trials.
+package mergerun
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"nines/analysis"
+	"nines/analysis/claims"
+	"nines/analysis/report"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
+	"nines/cmd/internal/runner"
+	"nines/cmd/internal/sliceset"
+	"nines/cmd/internal/thresholdreport"
+	"nines/internal/base/shellword"
+	"nines/internal/base/slicing"
+	"nines/results"
+)
+
+// Merge merges and reports the slices of a run or of a series, and returns the exit status of the results.
+func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
+	subdirs, err := subdirsOf(r.Set)
+	if err != nil {
+		return err
+	}
+	runs, err := prepare(r, subdirs)
+	if err != nil {
+		return err
+	}
+	out, err := r.OpenOut(ctx, r.Out)
+	if err != nil {
+		return err
+	}
+	defer out.Close()
+	var merged []*results.Run
+	for i, run := range runs {
+		written, err := run.Write(ctx, filepath.Join(out.Dir, subdirs[i]))
+		if err != nil {
+			return err
+		}
+		merged = append(merged, written)
+	}
+	defer PrintIncomplete(t.Err, merged...)
+	if r.Kind == sliceset.Series {
+		return reportSeries(ctx, t, r, out.Dir, merged)
+	}
+	return reportRun(ctx, t, r, merged[0])
+}
+
+// subdirsOf returns where each input has its runs.
+func subdirsOf(set *sliceset.Set) (subdirs []string, err error) {
+	if set.Kind == sliceset.Run {
+		return []string{"."}, nil
+	}
+	err = set.Require("scenarios", func(in sliceset.Input) ([]sliceset.Property, error) {
+		head, err := results.OpenSeries(in.Dir)
+		subdirs = head.Runs
+		if at := slices.IndexFunc(subdirs, func(name string) bool { return results.TrialName(name) != name }); at >= 0 {
+			return nil, fmt.Errorf("%s lists the run %q, which is not a subdirectory", in.Dir, subdirs[at])
+		}
+		return []sliceset.Property{{Name: "the list of scenarios", Value: strings.Join(subdirs, " ")}}, err
+	})
+	return subdirs, err
+}
+
+// prepare reads the runs and checks the thresholds, before anything is written.
+func prepare(r sliceset.Request, subdirs []string) (runs []*Run, err error) {
+	var plans []thresholdreport.Plan
+	for _, subdir := range subdirs {
+		run, err := Read(r.Set, subdir, r.Outside)
+		if err != nil {
+			return nil, err
+		}
+		plan := thresholdreport.PlanOf(run.Scenario)
+		if r.Kind == sliceset.Series {
+			plan.Name = subdir
+		}
+		runs, plans = append(runs, run), append(plans, plan)
+	}
+	var dirs []string
+	for _, in := range r.Inputs {
+		dirs = append(dirs, in.Dir)
+	}
+	if err := r.Checks.AdoptDeferred(dirs...); err != nil {
+		return nil, err
+	}
+	return runs, r.Checks.Prepare(plans...)
+}
+
+// evaluate analyses the trials of a merged run, and records the outcomes of its thresholds.
+func evaluate(ctx context.Context, checks *thresholdreport.Checks, run *results.Run) ([]analysis.Summary, error) {
+	all, err := resultdir.SummarizeAll(ctx, run.TrialDirs())
+	if err != nil {
+		return nil, err
+	}
+	checks.Evaluate(run.Dir(), all)
+	if resultdir.LacksTrials(run) {
+		checks.Doubt(run.Dir(), "the run lacks the trials of a slice")
+	}
+	checks.Record(run.Dir(), true)
+	return all, nil
+}
+
+func reportRun(ctx context.Context, t console.Terminal, r sliceset.Request, run *results.Run) error {
+	all, err := evaluate(ctx, r.Checks, run)
+	if err != nil {
+		return err
+	}
+	if len(all) == 0 {
+		return exit.OfRun(run, nil)
+	}
+	years, err := resultdir.WriteReport(run, all, report.Other{})
+	if err != nil {
+		return err
+	}
+	if err := resultdir.Print(t.Out, r.Output, run, all, years); err != nil {
+		return err
+	}
+	return exit.OfRun(run, all)
+}
+
+func reportSeries(ctx context.Context, t console.Terminal, r sliceset.Request, dir string, runs []*results.Run) error {
+	if err := writeSeries(r, dir); err != nil {
+		return err
+	}
+	series, err := runner.OpenSeries(dir, nil)
+	if err != nil {
+		return err
+	}
+	for _, run := range runs {
+		all, err := evaluate(ctx, r.Checks, run)
+		if err != nil {
+			return err
+		}
+		if err := series.AddReport(run, all); err != nil {
+			return err
+		}
+	}
+	if len(series.Parts) == 0 {
+		return series.Status()
+	}
+	return series.Conclude(r.Output, t, nil, series.Status())
+}
+
+// writeSeries writes the list of the runs, and the claims that they test.
+func writeSeries(r sliceset.Request, dir string) error {
+	from := r.Inputs[0].Dir
+	head, err := results.OpenSeries(from)
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	head.Slice, head.Command = slicing.Slice{}, r.Command(slicing.Slice{})
+	if err := results.WriteJSON(filepath.Join(dir, results.SeriesFile), &head); err != nil {
+		return err
+	}
+	for _, name := range []string{results.ClaimsFile, results.ClaimsTables, results.TablesFile} {
+		if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
+			return err
+		}
+	}
+	var tested claims.Report
+	switch err := results.ReadJSON(filepath.Join(from, results.ClaimsFile), "nines claims", &tested); {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	case err != nil:
+		return err
+	}
+	tested.AcceptPartialView = tested.AcceptPartialView || r.Checks != nil && r.Checks.AcceptPartialView
+	return results.WriteJSON(filepath.Join(dir, results.ClaimsFile), &tested)
+}
+
+// PrintIncomplete names each slice that is missing or incomplete in any of the merged runs, with the command that
+// completes it.
+func PrintIncomplete(w io.Writer, runs ...*results.Run) {
+	printed := map[slicing.Slice]bool{}
+	for _, run := range runs {
+		for _, s := range run.Manifest().Merged {
+			if s.ToComplete == nil || printed[s.Slice] {
+				continue
+			}
+			printed[s.Slice] = true
+			advice := "is incomplete. Unless it is still running, resume it"
+			if s.Machine == nil {
+				advice = "is missing. Run it"
+			}
+			fmt.Fprintf(w, "Slice %s %s, and merge again:\n  %s\n", s.Slice, advice, shellword.Join(s.ToComplete...))
+		}
+	}
+}

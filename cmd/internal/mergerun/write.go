@@ -1,0 +1,109 @@
+package mergerun
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
+	"nines/cmd/internal/sliceset"
+	"nines/internal/base/slicing"
+	"nines/results"
+)
+
+// Write copies the complete trials to dir and writes the manifest, in place of those of an earlier merge. It writes no
+// report. dir must be that of [sliceset.Set.OpenOut], or below it.
+func (r *Run) Write(ctx context.Context, dir string) (*results.Run, error) {
+	if err := r.set.CheckOutside(dir); err != nil { // it may be a symbolic link
+		return nil, exit.BadInput(err)
+	}
+	if err := removeEarlier(dir); err != nil {
+		return nil, fmt.Errorf("replace the earlier merge: %w", err)
+	}
+	if err := os.MkdirAll(filepath.Join(dir, results.TrialsDir), 0o755); err != nil {
+		return nil, err
+	}
+	for i := range r.trials {
+		if ctx.Err() != nil {
+			return nil, exit.ErrInterrupted
+		}
+		if err := r.trials[i].copyTo(dir); err != nil {
+			return nil, exit.BadInput(err)
+		}
+	}
+	if err := results.WriteJSON(filepath.Join(dir, results.ManifestFile), r.manifest()); err != nil {
+		return nil, err
+	}
+	return results.Open(dir)
+}
+
+// removeEarlier removes the manifest first, so that an interrupted merge does not pass for a run.
+func removeEarlier(dir string) error {
+	for _, name := range []string{
+		results.ManifestFile, results.TrialsDir, results.ThresholdsFile, results.EpisodesFile,
+		results.SummaryFile, results.BenchFile, results.TablesFile, results.ReportFile, results.ChartsDir,
+	} {
+		if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *trial) copyTo(dir string) error {
+	if t.from == nil {
+		return nil
+	}
+	target := resultdir.TrialPath(dir, t.Trial)
+	err := sliceset.Copy(t.from.Dir, resultdir.TrialPath(t.from.subdir, t.Trial), target)
+	if errors.Is(err, fs.ErrNotExist) && t.from.manifest.Ended == nil { // a running slice has set the trial aside
+		t.from.lacks = true
+		t.from, t.State, t.Why = nil, results.Planned, ""
+		return os.RemoveAll(target)
+	}
+	return err
+}
+
+// manifest returns that of the whole run. It has an end only if every slice is complete.
+func (r *Run) manifest() *results.Manifest {
+	m := r.slices[0].manifest
+	m.Slice, m.Command = slicing.Slice{}, slicing.Slice{}.Command(m.Command)
+	m.Trials, m.Resumed, m.Kernels, m.OtherBuilds, m.ResumedOn = nil, nil, nil, nil, nil
+	if at := slices.IndexFunc(r.trials, func(t trial) bool { return t.from != nil }); at >= 0 {
+		m.Machine = r.trials[at].from.manifest.Machine
+	}
+	for _, t := range r.trials {
+		m.Trials = append(m.Trials, t.Entry)
+	}
+	m.Merged = make([]results.MergedSlice, r.set.Count)
+	for _, missing := range r.set.Missing() {
+		m.Merged[missing.Index-1] = results.MergedSlice{Slice: missing, ToComplete: r.set.Command(missing)}
+	}
+	var ended time.Time
+	for _, s := range r.slices {
+		own := &s.manifest
+		merged := results.MergedSlice{Slice: s.Slice, Machine: &own.Machine}
+		if s.lacks || own.Ended == nil && len(own.Trials) > 0 {
+			merged.ToComplete = resultdir.ResumeWords(s.Command, s.Dir)
+		}
+		m.Merged[s.Slice.Index-1] = merged
+		m.Resumed = append(m.Resumed, own.Resumed...)
+		m.OtherBuilds = append(m.OtherBuilds, own.OtherBuilds...)
+		if own.Started.Before(m.Started) {
+			m.Started = own.Started
+		}
+		if own.Ended != nil && own.Ended.After(ended) {
+			ended = *own.Ended
+		}
+	}
+	if m.Ended = nil; m.Incomplete() == "" {
+		m.Ended = &ended
+	}
+	return &m
+}

@@ -1,0 +1,46 @@
+package resultdir
+
+import (
+	"slices"
+
+	"nines/internal/base/slicing"
+	"nines/internal/run/assembly"
+	"nines/results"
+)
+
+// A Share is the trials of a run that one slice has. The zero value has all.
+type Share struct {
+	Slice  slicing.Slice
+	Trials map[string]bool // by name
+}
+
+// ShareOf returns the share that a run was started with.
+func ShareOf(run *results.Run) Share {
+	m := run.Manifest()
+	share := Share{Slice: m.Slice, Trials: map[string]bool{}}
+	for _, e := range m.Trials {
+		share.Trials[e.Trial] = true
+	}
+	return share
+}
+
+// Of returns the trials that belong to the share, in the same order.
+func (s Share) Of(all []assembly.Trial) []assembly.Trial {
+	if s.Slice.IsZero() {
+		return all
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(p assembly.Trial) bool { return !s.Trials[p.Name] })
+}
+
+// IsEmptySlice reports whether a run is a slice that was given no trial.
+func IsEmptySlice(run *results.Run) bool {
+	m := run.Manifest()
+	return !m.Slice.IsZero() && len(m.Trials) == 0
+}
+
+// LacksTrials reports whether a run was merged without some of its trials. A missing slice may have had none.
+func LacksTrials(run *results.Run) bool {
+	m := run.Manifest()
+	unfinished := func(s results.MergedSlice) bool { return s.Machine != nil && s.ToComplete != nil }
+	return m.Merged != nil && (len(run.TrialDirs()) < len(m.Trials) || slices.ContainsFunc(m.Merged, unfinished))
+}

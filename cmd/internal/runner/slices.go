@@ -1,0 +1,184 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"nines/bench/scenario"
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
+	"nines/internal/base/slicing"
+	"nines/internal/run/assembly"
+	"nines/results"
+)
+
+// A trialGroup is trials of one plan that must run on the same machine.
+type trialGroup struct {
+	plan   int // its index
+	trials []assembly.Trial
+}
+
+// comparesSpeed reports whether a trial measures a speed that depends on the machine. It must not consult --jobs, which
+// may differ between the slices.
+func comparesSpeed(p assembly.Trial) bool {
+	return !p.Virtual() && !assembly.HostFor(p).Simulated && !p.Scenario.Load.None()
+}
+
+// groupsOf divides the trials of the plans into groups, and estimates the duration of each. The systems of a matrix cell
+// and repeat are one group if they are compared by speed. The repeats of a cell are adjacent, so that they go to
+// different slices, and a slow machine does not pass for the effect of a cell.
+func groupsOf(plans []Plan) (groups []trialGroup, weights []time.Duration) {
+	for i, plan := range plans {
+		all := assembly.List(plan.Scenario)
+		perRepeat := len(all) / plan.Scenario.Repeat
+		for first, end := 0, 0; first < perRepeat; first = end {
+			end = first + 1
+			for end < perRepeat && comparesSpeed(all[first]) && slices.Equal(all[end].Variant, all[first].Variant) {
+				end++
+			}
+			for start := 0; start < len(all); start += perRepeat {
+				groups = append(groups, trialGroup{i, all[start+first : start+end]})
+			}
+		}
+	}
+	for _, g := range groups {
+		// The last digits of an estimate may differ between CPU architectures.
+		weights = append(weights, new(estimator).left(g.trials).Round(time.Millisecond))
+	}
+	return groups, weights
+}
+
+// Split returns copies of the plans, each with the share of its trials that a slice runs. The slices are balanced over
+// all plans together, so a share may be empty.
+func Split(plans []Plan, slice slicing.Slice) []Plan {
+	if slice.IsZero() {
+		return plans
+	}
+	plans = slices.Clone(plans)
+	for i := range plans {
+		plans[i].Share = resultdir.Share{Slice: slice, Trials: map[string]bool{}}
+		plans[i].Command = slice.Command(plans[i].Command)
+	}
+	groups, weights := groupsOf(plans)
+	for i, index := range slicing.Assign(weights, slice.Count) {
+		for _, p := range groups[i].trials {
+			if slice.Has(index) {
+				plans[groups[i].plan].Share.Trials[p.Name] = true
+			}
+		}
+	}
+	return plans
+}
+
+// CheckSliceable returns an error if the slices of a scenario, which know nothing of each other, could load the same
+// nodes or inject faults into them at the same time.
+func CheckSliceable(s *scenario.Scenario) error {
+	for _, p := range assembly.List(s) {
+		if shared := sharedTarget(p); shared != "" {
+			return exit.BadInput(fmt.Errorf("--slice: all slices of %s would send their load and faults to the same %s at once: remove --slice",
+				cmp.Or(s.Name, "the scenario"), shared))
+		}
+	}
+	return nil
+}
+
+// sharedTarget names what a trial uses beyond its own machine, or returns "".
+func sharedTarget(p assembly.Trial) string {
+	switch h := assembly.HostFor(p); {
+	case h.Shared:
+		return "existing cluster"
+	case h.Listed:
+		return "SSH hosts"
+	case assembly.KubernetesUseOf(p) >= assembly.KubectlCommand:
+		return "Kubernetes cluster"
+	}
+	return ""
+}
+
+// describeSlice follows the outline of a run, which is that of all slices together.
+func describeSlice(slice slicing.Slice, trials []assembly.Trial, jobs Jobs) string {
+	if len(trials) == 0 {
+		return fmt.Sprintf("slice %s: none of these trials", slice)
+	}
+	return fmt.Sprintf("slice %s: %d of these trials, about %s", slice, len(trials), console.Estimate(Duration(Pending{Trials: trials, Jobs: jobs})))
+}
+
+// outline returns the lines that describe the run before it starts.
+func (h *LockedRun) outline(s *scenario.Scenario, jobs Jobs) []string {
+	share := resultdir.ShareOf(h.Run)
+	if share.Slice.IsZero() {
+		return outline(s, jobs)
+	}
+	return append(outline(s, jobs), describeSlice(share.Slice, share.Of(assembly.Plan(s)), jobs))
+}
+
+// divide applies --slice to the plans of a request.
+func (c *Request) divide() error {
+	if c.DryRun && c.Within == nil && c.Resume == "" {
+		c.split = newDrySplit(c.Plans, c.Slice, c.jobsOf(nil))
+	}
+	if c.Slice.IsZero() {
+		return nil
+	}
+	for _, p := range c.Plans {
+		if err := CheckSliceable(p.Scenario); err != nil {
+			return err
+		}
+	}
+	c.Plans, c.Command = Split(c.Plans, c.Slice), c.Slice.Command(c.Command)
+	if c.Out != "" && hasSlice(c.Out, c.Plans) {
+		c.Resume = c.Out
+	}
+	return nil
+}
+
+// hasSlice reports whether an earlier command has begun the same slice of the same scenarios in dir. A CI job or a pod
+// that is started again cannot know that it has to resume.
+func hasSlice(dir string, plans []Plan) bool {
+	for _, p := range plans {
+		path := dir
+		if len(plans) > 1 {
+			path = filepath.Join(dir, p.Name)
+		}
+		run, unreadable := results.Open(path)
+		text, err := p.Scenario.YAML()
+		if unreadable != nil || err != nil {
+			return false
+		}
+		if m := run.Manifest(); m.Slice != p.Share.Slice || m.Scenario != string(text) {
+			return false
+		}
+	}
+	return true
+}
+
+// hasBegunGroup reports whether only some trials of a group are complete, so that the others need the same machine.
+func hasBegunGroup(run *results.Run, s *scenario.Scenario) bool {
+	groups, _ := groupsOf([]Plan{{Scenario: s}})
+	return slices.ContainsFunc(groups, func(g trialGroup) bool {
+		complete, missing, err := splitComplete(run.Dir(), g.trials)
+		return comparesSpeed(g.trials[0]) && (err != nil || len(complete) > 0 && len(missing) > 0)
+	})
+}
+
+// ReportEmptySlice prints the results of a slice that has no trial. lists names the arrays of its JSON.
+func ReportEmptySlice(w io.Writer, o console.Mode, dir string, slice slicing.Slice, lists ...string) error {
+	text := fmt.Sprintf("Slice %s has no trials. %s Give its directory to nines merge like the others: %s", slice, whyEmpty, dir)
+	switch {
+	case o.JSON:
+		all := map[string]any{"dir": dir, "warnings": []string{text}}
+		for _, name := range lists {
+			all[name] = []any{}
+		}
+		return console.WriteJSON(w, all)
+	case o.Quiet:
+		return nil
+	}
+	_, err := fmt.Fprintln(w, text)
+	return err
+}

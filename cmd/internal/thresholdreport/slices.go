@@ -1,0 +1,111 @@
+package thresholdreport
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+
+	"nines/analysis/threshold"
+	"nines/cmd/internal/exit"
+	"nines/results"
+)
+
+// deferredFile keeps the threshold flags of a slice for nines merge. Those of the scenario are in its manifest.
+const deferredFile = "deferred-thresholds.json"
+
+type deferredFlags struct {
+	Schema            int      `json:"schema"`
+	Thresholds        []string `json:"thresholds,omitempty"`
+	FailOn            []string `json:"fail_on,omitempty"`
+	AcceptPartialView bool     `json:"accept_partial_view,omitempty"`
+}
+
+// Defer makes the checks those of a slice, whose trials cannot decide a threshold. Call it before [Checks.Prepare].
+func (c *Checks) Defer() {
+	if c != nil {
+		c.deferred = true
+	}
+}
+
+// SaveDeferred adds the threshold flags to those that the slice in dir passes on to nines merge.
+func (c *Checks) SaveDeferred(dir string) error {
+	if c == nil || !c.deferred || len(c.flags) == 0 && !c.AcceptPartialView {
+		return nil
+	}
+	saved, err := readDeferred(dir)
+	if err != nil {
+		return err
+	}
+	saved.Schema = results.Schema
+	saved.Thresholds = appendNew(saved.Thresholds, c.Thresholds)
+	saved.FailOn = appendNew(saved.FailOn, c.FailOn)
+	saved.AcceptPartialView = saved.AcceptPartialView || c.AcceptPartialView
+	return results.WriteJSON(filepath.Join(dir, deferredFile), saved)
+}
+
+// AdoptDeferred adds the threshold flags that the slices in dirs were given. Call it before [Checks.Prepare].
+func (c *Checks) AdoptDeferred(dirs ...string) error {
+	if c == nil {
+		return nil
+	}
+	for _, dir := range dirs {
+		saved, err := readDeferred(dir)
+		if err != nil {
+			return exit.BadInput(err)
+		}
+		c.Thresholds = appendNew(c.Thresholds, saved.Thresholds)
+		c.FailOn = appendNew(c.FailOn, saved.FailOn)
+		c.AcceptPartialView = c.AcceptPartialView || saved.AcceptPartialView
+	}
+	c.flags, c.merges = nil, true
+	return c.parse()
+}
+
+func readDeferred(dir string) (saved deferredFlags, err error) {
+	err = results.ReadJSON(filepath.Join(dir, deferredFile), "list of thresholds", &saved)
+	if errors.Is(err, fs.ErrNotExist) {
+		return saved, nil
+	}
+	return saved, err
+}
+
+func appendNew(all, more []string) []string {
+	for _, text := range more {
+		if !slices.Contains(all, text) {
+			all = append(all, text)
+		}
+	}
+	return all
+}
+
+// deferredCases returns a skipped test case for each threshold of a slice.
+func (c *Checks) deferredCases() (cases []testCase) {
+	var texts []string
+	for _, r := range c.runs {
+		for _, t := range r.checks {
+			texts = appendNew(texts, []string{t.String()})
+		}
+	}
+	for _, text := range texts {
+		cases = append(cases, testCase{Name: text, Skipped: newMessage("not evaluated for one slice: nines merge evaluates it")})
+	}
+	return cases
+}
+
+// Doubt applies to the results so far of the run in dir, which lacks trials for the given reason. No threshold passes,
+// and one fails only if the missing trials could not change that.
+func (c *Checks) Doubt(dir, why string) {
+	if c == nil {
+		return
+	}
+	for i := range c.results {
+		r := &c.results[i]
+		ofRun := r.Run == "" || r.Run == filepath.Base(dir)
+		if ofRun && (r.Status == threshold.Pass || r.Status == threshold.Fail && r.pooled) {
+			r.Status = threshold.Inconclusive
+			r.Detail = fmt.Sprintf("%s; %s", r.Detail, why)
+		}
+	}
+}

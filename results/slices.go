@@ -1,0 +1,78 @@
+package results
+
+import (
+	"cmp"
+	"fmt"
+
+	"nines/internal/base/humanize"
+	"nines/internal/base/recordvalues"
+	"nines/internal/base/slicing"
+)
+
+// A MergedSlice is one of the slices of a run that nines merge has combined.
+type MergedSlice struct {
+	Slice   slicing.Slice `json:"slice"`
+	Machine *Machine      `json:"machine,omitempty"` // nil if the slice was missing
+	// ToComplete is the command line that runs a missing slice, or resumes an incomplete one. It is nil for a complete slice.
+	ToComplete []string `json:"to_complete,omitempty"`
+}
+
+// Incomplete says why the results cover only a part of the run, because they are one slice of it or were merged
+// without some slices. Otherwise it returns "".
+func (m *Manifest) Incomplete() string {
+	if !m.Slice.IsZero() {
+		return fmt.Sprintf("this is only slice %s of a run: nines merge combines the slices, and evaluates thresholds and claims", m.Slice)
+	}
+	var missing, unfinished, parts []string
+	for _, s := range m.Merged {
+		switch {
+		case s.Machine == nil:
+			missing = append(missing, s.Slice.String())
+		case s.ToComplete != nil:
+			unfinished = append(unfinished, s.Slice.String())
+		}
+	}
+	for i, names := range [][]string{missing, unfinished} {
+		switch state := []string{"missing", "incomplete"}[i]; len(names) {
+		case 0:
+		case 1:
+			parts = append(parts, "slice "+names[0]+" is "+state)
+		default:
+			parts = append(parts, "slices "+humanize.All(names)+" are "+state)
+		}
+	}
+	if parts == nil {
+		return ""
+	}
+	return "these results cover only a part of the run: " + humanize.All(parts)
+}
+
+// ResumeOn records the machine on which the remaining trials run.
+func (r *Run) ResumeOn(here Machine) error {
+	return r.update(func(m *Manifest) error {
+		m.ResumedOn = &here
+		return nil
+	})
+}
+
+// TrialMachine returns the machine of the run's next trial. It also stands for that of a trial from an earlier release,
+// whose [Facts] have none.
+func (m *Manifest) TrialMachine() recordvalues.Machine {
+	on := cmp.Or(m.ResumedOn, &m.Machine).OfTrial()
+	on.Kernel = m.kernel()
+	return on
+}
+
+// OfTrial returns what a trial records of its machine.
+func (m *Machine) OfTrial() recordvalues.Machine {
+	return recordvalues.Machine{
+		Host: m.Host, OS: m.OS, Arch: m.Arch, Kernel: m.Kernel, CPU: m.CPU,
+		Cores: m.Cores, GoMaxProcs: m.GoMaxProcs, Memory: m.Memory, Filesystem: m.Filesystem,
+	}
+}
+
+func (r *Run) trialMachine() recordvalues.Machine {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.manifest.TrialMachine()
+}
