@@ -32,6 +32,9 @@
 // A cluster implements only the interfaces of the faults that it supports. [Caps] maps the faults to those
 // interfaces: kill, for example, needs [CanKill], which a cluster provides through [Killer]. A cluster
 // reports its active faults through [Sufferer].
+//
+// In a rolling restart or a replacement, order=leader-first stops each new leader too, and a switchover prefers a node
+// that was already restarted or replaced.
 package chaos
 
 // To add a fault:

@@ -28,16 +28,12 @@ func writeSystemFile(t *testing.T, text []byte) string {
 func TestDeclaredShardsFailOverSeparately(t *testing.T) {
 	clitest.Slow(t)
 	needsSystem(t, "etcd")
-	page, err := os.ReadFile("../docs/system-files.md")
+	example, err := os.ReadFile("../docs/example/groups.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	example := regexp.MustCompile("(?s)<!-- file groups.yaml -->\n```yaml\n(.*?)```").FindSubmatch(page)
-	if example == nil {
-		t.Fatal("the page has no groups.yaml")
-	}
 	dir := filepath.Join(t.TempDir(), "run")
-	_, errs, code := nines(t, "run", "servers", "--systems", writeSystemFile(t, example[1]), "--out", dir,
+	_, errs, code := nines(t, "run", "servers", "--systems", writeSystemFile(t, example), "--out", dir,
 		"--rate", "20", "--duration", "6s", "--set", "matrix=", "--set", "warmup=200ms", "--set", "workload.keys=10",
 		"--set", "probes.rate=20", "--set", "faults=[{at: 1500ms, for: 4s, fault: 'crash(leader(b))'}]")
 	s := completedTrial(t, dir, "etcd-groups-1", code, errs, tooShortForP99)

@@ -67,25 +67,28 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-// TestPagesAreReachable checks that every page under docs is at most two links away from the README.
-func TestPagesAreReachable(t *testing.T) {
-	all := documents(t)
-	links := map[string][]string{}
-	for _, d := range all {
-		for _, m := range link.FindAllStringSubmatch(code.ReplaceAllString(d.text, ""), -1) {
-			target, _, _ := strings.Cut(m[1], "#")
-			links[d.name] = append(links[d.name], path.Join(path.Dir(d.name), target))
+// TestIndexListsEveryPage checks that the README links to the manual's index, and the index to every page under docs.
+func TestIndexListsEveryPage(t *testing.T) {
+	const index = "docs/README.md"
+	if !slices.Contains(linkedFiles(t, "README.md"), index) {
+		t.Errorf("README.md does not link to %s", index)
+	}
+	listed := linkedFiles(t, index)
+	for _, d := range documents(t) {
+		if strings.HasPrefix(d.name, "docs/") && d.name != index && !slices.Contains(listed, d.name) {
+			t.Errorf("%s: list it in %s", d.name, index)
 		}
 	}
-	reached := slices.Clone(links["README.md"])
-	for _, page := range links["README.md"] {
-		reached = append(reached, links[page]...)
+}
+
+// linkedFiles returns the files to which a document links, relative to the module.
+func linkedFiles(t *testing.T, name string) (files []string) {
+	t.Helper()
+	for _, m := range link.FindAllStringSubmatch(code.ReplaceAllString(read(t, name), ""), -1) {
+		target, _, _ := strings.Cut(m[1], "#")
+		files = append(files, path.Join(path.Dir(name), target))
 	}
-	for _, d := range all {
-		if strings.HasPrefix(d.name, "docs/") && !slices.Contains(reached, d.name) {
-			t.Errorf("%s: link to it from the README, or from a page that the README links to", d.name)
-		}
-	}
+	return files
 }
 
 var (

@@ -8,6 +8,13 @@
 // So that a seed fixes the history in virtual time, the election timeouts are drawn from that seed, with the library's
 // distribution.
 //
+// The library has no default for HeartbeatTick, ElectionTick and MaxInflightMsgs. This package uses 10 and 100 ticks of
+// 10 ms, and 256 messages. The etcd server uses 1 and 10 ticks of 100 ms, and 512 messages. In place of TCP, this
+// package retransmits requests for votes after a heartbeat interval.
+//
+// In a cluster of one node, the library's ReadIndex can be too low after a restart, so a read waits for an entry of the
+// new term.
+//
 // This package is an implementation detail of nines. Its API remains compatible.
 package etcdraft
 

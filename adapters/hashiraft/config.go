@@ -18,6 +18,10 @@
 //   - After failures, replication to a follower backs off from 10 ms up to 10 s. This is not
 //     configurable.
 //
+// In place of TCP, the transport retransmits any request after a heartbeat interval. On a link that models TCP, it does
+// so only if the connection has discarded the message. Only heartbeats of the current term bypass a follower's disk,
+// whereas all heartbeats do in the library's own transport.
+//
 // This package is an implementation detail of nines. Its API remains compatible.
 package hashiraft
 

@@ -15,6 +15,11 @@
 // delays those behind it. A payload can choose among several connections with a method Connection() uint8,
 // and order holds only within a connection.
 //
+// The model follows Linux. A packet is sent again once a later one is acknowledged, or as a tail loss probe. The
+// retransmission timeout is the round-trip time plus at least 200 ms, and doubles each time. The sender then has one
+// packet in flight. As in etcd's peer transport, the messages of a connection are discarded after 5 s without progress.
+// A lost SYN costs 1 s.
+//
 // This package is an implementation detail of nines. Its API remains compatible.
 package link
 

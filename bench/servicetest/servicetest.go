@@ -7,6 +7,12 @@
 //
 // Two environment variables apply. NINES_SET overrides fields of the scenario, as in NINES_SET='nodes=5; time=real'.
 // NINES_SEARCH replaces [Service.SearchFor], and NINES_SEARCH=0 runs only the saved findings.
+//
+// A trial begins when every Start has returned and the nodes are one cluster: each node that serves reads must return a
+// value that was written through another.
+//
+// Patching the runtime to count a wait for a mutex as idle is no remedy: virtual time would race ahead, and a correct
+// service would seem to hang.
 package servicetest
 
 import (

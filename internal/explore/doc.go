@@ -74,4 +74,32 @@
 //   - Requests without a response get an unknown outcome, the linger time after the cluster has formed again.
 //
 // In virtual time, a trial is stopped if its nodes flood each other with messages after they have broken a guarantee.
+//
+// # Checks of progress
+//
+// If the workload's attempts have a timeout, only the probes must make progress. A lack of progress is inconclusive if
+// threads waited for a CPU for over 60% of the trial. In a sharded cluster, the progress of each shard is checked while
+// all shards can elect a leader and no router has a fault. For a sharded system file, it is checked only while no fault
+// is active. No progress is due while a node is throttled, because an overloaded leader can keep its role.
+//
+// With the workload leader-election, the lease is the shortest of 2 s, 4 s, 8 s and so on that the server grants,
+// unless workload.lease is set. Above 5 s, three leases replace the 15 s in the progress timeout.
+//
+// If a system declares no timeout, the first trials measure its failover, which is rounded down to 250 ms, 500 ms, 1 s
+// and so on. A trial in virtual time is given up as inconclusive after 20 s of real time.
+//
+// # Maintenance
+//
+// One trial in five runs a maintenance operation, or one in two if --include or --faults names its kind. Up to two
+// faults overlap it, and one of its steps can trigger a third. A restarted node counts as failed until it has caught
+// up, and an empty node until it is also a full member. The absence of one node alone never counts as the loss of the
+// quorum.
+//
+//   - A lack of progress is no finding while the operation and other faults leave no quorum. Only thresholds on wrong
+//     results, such as lost writes, then apply.
+//   - If a real server's node was wiped while no quorum of its cluster or shard was running and connected, nothing that
+//     the trial shows is a violation.
+//   - It is a finding if a server refuses a change of membership for the progress timeout, with no other fault active.
+//   - If the operation ran out of time or a switchover failed, thresholds are not applied. The cluster must still
+//     recover, unless a node was left outside it.
 package explore

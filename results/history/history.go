@@ -10,6 +10,35 @@
 // Keys and values are represented as numbers. Any other key or value, such as a string, is assigned a
 // unique number. A key that was never written holds [bench.IdleValue], which is what nil and an empty
 // cell stand for.
+//
+// # Outages in an imported file
+//
+// A period with no request in flight is unobserved if it is over five times as long as the usual spacing of the
+// requests, and exceeds that spacing by over a second. The wait for the first response is an outage only if a request
+// failed in it. The time after the last request counts only if one failed or several were stuck, as when a server
+// freezes after a burst.
+//
+// A window can reach beyond the file at either end. That time is unobserved, unless it is as short as an ordinary
+// pause. In a log that omits failures it is an outage.
+//
+// # Failed operations of Jepsen
+//
+// A :fail counts as served if it is a correct negative response. Its :error must name a failed comparison
+// (:precondition-failed, :cas-failed, :value-mismatch, or Maelstrom's codes 21 and 22), an absent key
+// (:key-does-not-exist, :no-such-key), an empty queue (:empty, :exhausted) or :insufficient-funds. Similar names work
+// too. A failed :cas or :dequeue also counts as served if it has :found, the value that it found. So does one without
+// an :error, unless reads or writes also failed without one at that time. A vague :not-found is never a violation, but
+// is an error once the key has a value.
+//
+// # Accepted input
+//
+//   - Files are UTF-8, or UTF-16 with a byte order mark. Cells are separated by a comma, a semicolon, a tab or a
+//     vertical bar.
+//   - With the semicolon as the separator, numbers can have decimal commas.
+//   - Times can have thousands separators where that is unambiguous, as in 1,250.5, 1.250,5 or 1 250.
+//   - 8.0 equals 8. null, None and NaN mean an absent key, unless an operation wrote that value.
+//   - In EDN, the string "7" differs from the number 7. The versions of versioned registers are ignored.
+//   - A history can have 10,000 faults, and one operation 500,000 values and 16 MB.
 package history
 
 import (

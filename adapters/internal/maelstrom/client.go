@@ -1,6 +1,13 @@
 // Package maelstrom runs nodes that were written for Maelstrom's lin-kv and txn-list-append workloads.
 // Their processes are started like those of any server, but they have no sockets: this package carries
 // their messages from standard output to standard input, over the links of package link.
+//
+// Without terms in the messages, the leader is the node that has recently exchanged the most messages, or the one that
+// serves writes if only one does. If messages have a field term, "until new-leader" waits for a higher one.
+//
+// A cas cannot create a key, so keys that are not preloaded are first set to 0. The probes use keys above
+// 1,000,000,000, and so does a key whose first write got no response. After error 22, the client reads the key, and
+// repeats the swap if it has the expected value.
 package maelstrom
 
 import (

@@ -4,6 +4,17 @@
 // Users bring production configurations, which name production addresses, directories and
 // scripts. A [Format] removes the options that nines must control and reports them. It also
 // reports the options that nines has a named setting for, so that results describe what really ran.
+//
+// In the options of a system file, the flag --set name=value is also the option set.name. The syntaxes have these
+// rules:
+//
+//   - ini: sections are kept, and are not part of the names.
+//   - yaml: the text may also be JSON.
+//   - mysql: prefixes such as loose- and abbreviations are recognized. The arguments become the last lines of the
+//     configuration. Includes and the groups of other tools are removed. Each pair in wsrep_provider_options is an
+//     option.
+//   - rabbitmq: in arguments and in variables with Erlang flags, -APP NAME VALUE is the option APP.NAME, or NAME for
+//     rabbit. Flags that begin with + are kept, and all others are removed.
 package native
 
 import (

@@ -109,12 +109,11 @@ func TestReferenceReplacesEtcdMember(t *testing.T) {
 	testenv.Program(t, "etcd")
 	etcdctl := testenv.Program(t, "etcdctl")
 	t.Parallel()
-	page, err := os.ReadFile("../../../docs/system-files.md")
+	example, err := os.ReadFile("../../../docs/example/learner.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	example := regexp.MustCompile("(?s)<!-- file learner.yaml -->\n```yaml\n(.*?)```").FindSubmatch(page)
-	c := start(t, string(example[1]), "n3")
+	c := start(t, string(example), "n3")
 	members := func() string {
 		out, err := exec.CommandContext(t.Context(), etcdctl, "--endpoints", c.places[1].ClientAt("2379"), "member", "list").Output()
 		c.must(err)

@@ -2,6 +2,9 @@
 // sections, each made of tables with typed cells, and the summary that a command prints last.
 // Titles, notes and messages are written here. Package render formats the values and lays
 // everything out. Nothing reads text back to decide anything.
+//
+// A note warns if over 10% of the reads found no key, or over 10% of the compare-and-swaps changed nothing, because
+// such requests succeed without doing the work that was to be measured. Operations within transactions are not counted.
 package section
 
 import (

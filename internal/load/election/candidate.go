@@ -7,6 +7,22 @@
 //
 // A contender runs in the trial's process, so that all beliefs are timed by one clock. A fault acts on its connections
 // and on its own steps, which is all that a server or another contender could observe of a process.
+//
+// Each contender has its own client for all nodes. After a crash or a lost lease, it joins the end of the queue with a
+// new lease. A crash closes its connections without releasing its lease. An isolation holds back its traffic, and a
+// pause also stops its work. A deposed holder keeps writing ten times per second until it notices, or until a write is
+// refused.
+//
+//   - On etcd, a contender has the keepalive of etcdctl. Its fencing token is the revision that created its key, and a
+//     guarded write is a transaction that compares that revision. It stops working when its client has had no renewal
+//     for one lease.
+//   - On ZooKeeper, each znode watches the one before it. The fencing token is the zxid that created the znode, and a
+//     guarded write is a multi that checks that znode. After a disconnection, the holder continues if its session is
+//     still valid. The client waits 1 s after all servers have refused it, and up to the lease divided by their number
+//     for one that is silent.
+//
+// The load goes to the latest holder, and fails at once while there is none. load.policy is therefore ignored with a
+// warning, and a route is refused.
 package election
 
 import (

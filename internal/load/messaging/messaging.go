@@ -8,6 +8,10 @@
 // No client library resumes a watcher's stream for it, so the history has every broken stream, and no event that a
 // library has repeated or dropped. A watcher of ZooKeeper keeps its session unless that has expired. After the final
 // reads, markers are written until every watcher on a running node has one, for at most 20 s.
+//
+// Half of a broker's probes wait for a confirmation, and the other half for the delivery. The drain at the end waits
+// until no missing message has arrived for the settle time, or for 20 s if that is longer. While the broker holds some,
+// it waits up to four times as long.
 package messaging
 
 import (

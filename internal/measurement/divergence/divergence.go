@@ -1,4 +1,8 @@
 // Package divergence says which replicas differ from the others, and from which log index on.
+//
+// The exact index is known if the adapter uses replica.Node or calls Env.Trace, and at most 65,536 commands follow it.
+// Otherwise it lies between two readings of the nodes' digests, which a trial with faults takes every 100 ms. It has
+// only an upper bound if no reading showed equal digests since the nodes last restarted or installed a snapshot.
 package divergence
 
 import (

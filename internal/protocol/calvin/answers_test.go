@@ -19,7 +19,7 @@ func transfers(t *testing.T, system string, accounts int, fields string) []bench
 	return declaredtest.Requests(t, fmt.Sprintf(format, system, accounts, fields), System(), twopcraft.System())
 }
 
-// A request takes what docs/protocols.md derives, after a wait of up to one epoch.
+// A request takes what the package comment derives, after a wait of up to one epoch.
 func TestLatency(t *testing.T) {
 	const (
 		regions      = "links: [[0ms, 40ms, 60ms], [40ms, 0ms, 80ms], [60ms, 80ms, 0ms]]"

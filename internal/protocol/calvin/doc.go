@@ -35,4 +35,15 @@
 //
 // Raft replaces ZooKeeper, and shards exchange only whether their reads abort a transaction. A node that waits for a
 // heartbeat interval turns to the other regions. Checkpoints include what other shards need for recovery.
+//
+// # Latency
+//
+// A request waits for these steps, and for forwarding unless it arrives at a leader:
+//
+//   - The epoch ends, after half an epoch on average.
+//   - The slowest shard replicates its batch, in two message delays and one fsync.
+//   - That commit reaches the request's region, in one delay unless that shard's leader is there.
+//   - The participants get the batch and return their results, in two delays within the region.
+//
+// Locks are held for one such local delay. The failpoint decided follows the commit of a batch.
 package calvin

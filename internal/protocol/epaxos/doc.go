@@ -26,4 +26,7 @@
 //   - A node proposes during its own fsync, in instances that it reserved on disk. A sudden burst waits for one more
 //     fsync.
 //   - Dependencies are one index per node, and snapshots are merged key by key.
+//
+// Commands conflict if one writes a key that the other uses, and a scan over absent keys conflicts with every write. A
+// node responds to a command after executing it. The failpoint decided precedes the announcement of a commit.
 package epaxos

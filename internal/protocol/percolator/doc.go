@@ -35,4 +35,13 @@
 //
 // Shards resolve a dead coordinator's locks without waiting for a reader. As in TiDB, single-key reads need no
 // timestamp.
+//
+// # Latency
+//
+// A transfer between two shards takes two round trips each for the start timestamp, the read, the prewrite and the
+// commit timestamp, and one to commit the primary. With leases, the timestamps and the read take one each. A
+// coordinator in the first shard saves two round trips, and forwarding adds one.
+//
+// Conflicts are retried for an election timeout, and then count as one abort. Unlike in package twopcraft, slow
+// attempts and single-key writes are retried too.
 package percolator

@@ -18,4 +18,9 @@
 // participants replicate their votes, and replies as soon as all are durable. It then replicates the decision and
 // announces it, so locks are held for as long as without this setting. A successor that finds a staging record
 // collects the votes again.
+//
+// Each fsync of plain two-phase commit becomes a round of consensus, which adds two message delays. The three records
+// that it writes without an fsync become rounds too, but no client waits for them. If the coordinator fails before it
+// responds, the client does not learn the outcome. After a lock conflict, a coordinator retries for an election
+// timeout, as long as each attempt takes less than a heartbeat interval.
 package twopcraft

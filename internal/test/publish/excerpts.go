@@ -1,7 +1,9 @@
 package main
 
 import (
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -19,10 +21,10 @@ func excerpts() []excerpt {
 	return []excerpt{
 		{"docs/guides/scorecard.md", "scorecard", tables{consensus, commit}},
 		{"docs/failover-table.md", failoverPart, tables{failover, anomalies}},
-		{"docs/failover-table.md", degradedPart, tables{degraded}},
+		{"docs/failover-table.md", degradedPart, tables{downtimes}},
 		{"docs/failover-table.md", "power-loss", tables{powerLoss}},
 		{"docs/performance.md", "peers", tables{peers}},
-		{"docs/load.md", "balance", nil},
+		{"docs/load.md", "balance", tables{balance}},
 		{"docs/protocols.md", "literature", tables{literature}},
 	}
 }
@@ -42,32 +44,68 @@ func commit(r *report) table {
 	return t
 }
 
-// failover omits the guarantees, which another page has. It also omits the good requests, which cannot be compared
-// between products because the length of a fault depends on the failover.
+// failover omits the good requests, which cannot be compared between products because the length of a fault depends on
+// the failover.
 func failover(r *report) table {
-	t := r.table("Median write downtime by system and fault")
-	t.columns = slices.DeleteFunc(t.columns, func(c column) bool { return c.heading == "writes survive" })
+	t := downtimes(r)
 	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return strings.HasSuffix(cells["system"], ", good requests") })
 	return t
 }
 
-// degraded keeps the good requests, which show a system that is up but slow.
-func degraded(r *report) table {
+// downtimes has the write downtime of each system, and the good requests, which show a system that is up but slow. It
+// omits the guarantees, which another page has.
+func downtimes(r *report) table {
 	t := r.table("Median write downtime by system and fault")
 	t.columns = slices.DeleteFunc(t.columns, func(c column) bool { return c.heading == "writes survive" })
 	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return strings.HasSuffix(cells["system"], ", first write after") })
+	for _, cells := range t.rows {
+		for name, cell := range cells {
+			cells[name] = withoutIdleInterval(rangePattern.ReplaceAllString(cell, ""))
+		}
+	}
+	for i, note := range t.notes {
+		// The report states the worst accuracy of any trial, which can exceed most values of the table.
+		if worst, ok := strings.CutPrefix(note, "Outage times are accurate to within "); ok {
+			t.notes[i] = "Outage times have an error that grows with the number of outages. In the worst trial it is " + worst
+		}
+	}
 	return t
 }
 
-// anomalies omits the rows without any. The lost writes are in the failover table.
+var (
+	rangePattern = regexp.MustCompile(` \(range [^)]*\)`)
+	boundPattern = regexp.MustCompile(`^(under (\d+) ms) \(0 to (\d+)\)$`)
+)
+
+// withoutIdleInterval removes the confidence interval from an upper bound that already covers it.
+func withoutIdleInterval(cell string) string {
+	m := boundPattern.FindStringSubmatch(cell)
+	if m == nil {
+		return cell
+	}
+	bound, _ := strconv.Atoi(m[2]) // the pattern matches only digits
+	high, _ := strconv.Atoi(m[3])
+	if high > bound {
+		return cell
+	}
+	return m[1]
+}
+
+// anomalies has those of an isolated leader, which can go on serving. The lost writes are in the failover table.
 func anomalies(r *report) table {
-	t := r.table("Worst case, lost writes and anomalies", "system", "fault", "other anomalies")
-	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return cells["other anomalies"] == "none seen" })
+	const fault = "isolate(leader)"
+	t := r.table("Worst case, lost writes and anomalies", "system", "other anomalies")
+	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return cells["fault"] != fault || cells["other anomalies"] == "none seen" })
 	t.notes = nil
 	return t
 }
 
-func powerLoss(r *report) table { return r.table("Faults", "system", "write downtime", "lost writes") }
+// powerLoss omits patroni-pinned, which the scenario keeps as a second label of patroni.
+func powerLoss(r *report) table {
+	t := r.table("Faults", "system", "write downtime", "lost writes")
+	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return cells["system"] == "patroni-pinned" })
+	return t
+}
 
 // peers has each closed loop with only one number of sessions.
 func peers(r *report) table {
@@ -75,6 +113,32 @@ func peers(r *report) table {
 	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool {
 		return strings.Contains(cells["what"], " session") && !strings.Contains(cells["what"], " 64 sessions")
 	})
+	for _, cells := range t.rows {
+		// The report's raft is the bare library, whereas the manual's is the reference implementation.
+		if rate, ok := strings.CutPrefix(cells["theirs"], "raft "); ok {
+			cells["theirs"] = "etcd-io/raft " + rate
+		}
+	}
+	return t
+}
+
+// balance has the good requests of a few policies, with a column for each fault.
+func balance(r *report) table {
+	all := r.table("Load-balancing policies under each fault: paxos")
+	t := table{columns: []column{{heading: "policy"}}}
+	for _, policy := range []string{"round-robin", "two-choices", "round-robin + retry", "round-robin + retry(budget=50%)"} {
+		t.rows = append(t.rows, row{"policy": policy})
+	}
+	for _, cells := range all.rows {
+		i := slices.IndexFunc(t.rows, func(shown row) bool { return shown["policy"] == cells["policy"] })
+		if i < 0 || cells["fault"] == "no fault" {
+			continue
+		}
+		if i == 0 {
+			t.columns = append(t.columns, column{heading: cells["fault"], right: true})
+		}
+		t.rows[i][cells["fault"]] = cells["good requests"]
+	}
 	return t
 }
 

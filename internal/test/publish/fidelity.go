@@ -84,7 +84,7 @@ func (in injections) outageCell() string {
 }
 
 func (in injections) electionCell() string {
-	return fmt.Sprintf("%d of %d", in.Elections, len(in.Outages))
+	return fmt.Sprintf("%d/%d", in.Elections, len(in.Outages))
 }
 
 // fidelityBlock returns the table of simulated against real values for a page in docs, followed by its origins.

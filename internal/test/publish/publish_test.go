@@ -100,3 +100,15 @@ func TestMissingFileKeepsWhatIsPublished(t *testing.T) {
 		t.Errorf("error %v, old file kept: %t", err, exists(old))
 	}
 }
+
+func TestBoundKeepsOnlyAnIntervalBeyondIt(t *testing.T) {
+	for cell, want := range map[string]string{
+		"under 467 ms (0 to 358)":   "under 467 ms",
+		"under 467 ms (0 to 22407)": "under 467 ms (0 to 22407)",
+		"919 ms (0 to 1005)":        "919 ms (0 to 1005)",
+	} {
+		if got := withoutIdleInterval(cell); got != want {
+			t.Errorf("%q became %q, want %q", cell, got, want)
+		}
+	}
+}

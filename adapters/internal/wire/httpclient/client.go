@@ -1,5 +1,8 @@
 // Package httpclient is the http protocol of system files: each operation is a request that the file
 // gives as a template.
+//
+// The client replaces a connection on which a request times out in silence. HTTPS uses HTTP/2 if the server offers it.
+// It follows the redirects 301, 307 and 308, and for reads also 302 and 303.
 package httpclient
 
 import (

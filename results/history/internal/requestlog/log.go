@@ -3,6 +3,16 @@
 //
 // It knows the formats of k6, vegeta, JMeter, Gatling, hey, oha, pgbench, YCSB and go-ycsb, and reads any other CSV
 // file through a column mapping. The requests are kept in a temporary file, so that reading needs little memory.
+//
+// Rows whose success would hide an outage are left out: followed redirects, setup and teardown, and JMeter's
+// sub-results, transaction controllers and samplers that send nothing. --label can select the last two. The redirects
+// of k6 are recognized by their timing, which can err with whole-second timestamps or thousands of requests per second.
+// Runs that were appended to one file are analyzed together by default, and the pauses between them are unobserved.
+//
+// A request without a method has the one that its label starts with: in upper case, as in "POST order", or in any case
+// before a URL. If --reads and --writes both match a request, the narrower name decides. That is a name which the other
+// one matches, one that matches only a part of the other's requests, or the whole label. If neither is narrower, the
+// kind is a guess.
 package requestlog
 
 import (
