@@ -1,8 +1,3 @@
-// Package replica defines the interface that a protocol implements to become a system under test, and
-// has the code that all such systems share: client sessions, forwarding to the leader, and retries.
-//
-// An adapter is an [Open] function, which starts a [Replica] from an [Env]. A [Node] supplies what most adapters need besides
-// their library. docs/guides/enter-the-comparison.md has the rules.
 package replica
 
 import (

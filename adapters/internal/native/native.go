@@ -15,6 +15,11 @@
 //     option.
 //   - rabbitmq: in arguments and in variables with Erlang flags, -APP NAME VALUE is the option APP.NAME, or NAME for
 //     rabbit. Flags that begin with + are kept, and all others are removed.
+//
+// Names ignore case, and treat - as _. A controlled net.tls includes net.tls.mode. In the lists of controlled and
+// allowed options, name=value matches only that value. The values on, true, yes, 1 and a missing value count as equal,
+// and so do their opposites. A rule that weakens guarantees never raises one, and "reads: none" also turns off the
+// guarantee of writes.
 package native
 
 import (

@@ -2,6 +2,11 @@
 // [server.Server]. docs/system-files.md is the reference of the format.
 //
 // The recorded scenario contains the text of each system file, so trials and resumed runs never read the file again.
+//
+// A process with "restart: on-failure" is given up after five successive failures within 10 s of a start. The client
+// has a minute for each attempt to create its table. A check of the leader with a whole URL is left out on an existing
+// cluster if several endpoints share a host. There, the leader is polled at most ten times per second, except during an
+// outage.
 package sysfile
 
 import (

@@ -1,6 +1,8 @@
 // Package redis is the client of system files for servers that speak Redis's protocol. Its sessions are those
 // of an existing Redis: each uses its own node unless that is a replica, or the cluster client if the nodes
 // belong to a Redis Cluster.
+//
+// Only refusals such as READONLY, LOADING and CLUSTERDOWN count as having had no effect.
 package redis
 
 import (

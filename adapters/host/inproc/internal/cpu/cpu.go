@@ -11,6 +11,13 @@
 //
 // A turn takes at most 64 items from a queue. A queue holds at most 262,144 items. It drops any more, and the summary
 // warns. The retransmissions that nines adds in place of TCP's cost nothing.
+//
+// One node is an M/D/1 queue. With n nodes, costs r per request and m per message, batches of one entry and fsyncs that
+// take no time, the capacity for writes is:
+//
+//   - 1 / (r + 2(n-1)m) for Multi-Paxos, whose leader exchanges two messages with each follower.
+//   - n / (r + 6(n-1)m) for EPaxos without conflicts. Each command takes three messages per peer, but all nodes share
+//     that work.
 package cpu
 
 import (
