@@ -8,6 +8,8 @@
 // A cas cannot create a key, so keys that are not preloaded are first set to 0. The probes use keys above
 // 1,000,000,000, and so does a key whose first write got no response. After error 22, the client reads the key, and
 // repeats the swap if it has the expected value.
+//
+// A node's log keeps the first 4 MiB and the last 16 KiB of its standard error.
 package maelstrom
 
 import (
