@@ -18,8 +18,15 @@ import (
 )
 
 // Scorecard computes the values of a scorecard from its steps, writes its files in dir, and prints its summary.
+// For a slice of a scorecard, it only sets the verdicts.
 func Scorecard(w io.Writer, dir string, c *scorecard.Card, v View) error {
 	scores := view.Scores(c)
+	if !c.Slice.IsZero() {
+		for i := range scores {
+			c.Rows[i].Verdict, c.Rows[i].Expected = scores[i].Verdict, scores[i].ViolationExpected()
+		}
+		return nil
+	}
 	for i := range scores {
 		fillRow(&c.Rows[i], &scores[i])
 	}

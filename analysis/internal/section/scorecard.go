@@ -25,7 +25,7 @@ func ScorecardSummary(c *scorecard.Card, scores []view.Score) Summary {
 	for i := range scores {
 		s.Warnings = append(s.Warnings, scoreWarnings(&scores[i])...)
 	}
-	s.Warnings = append(s.Warnings, comparability(scores)...)
+	s.Warnings = append(s.Warnings, slices.Concat(comparability(scores), unequalMachines(c))...)
 	return s
 }
 

@@ -38,10 +38,7 @@ func scoreConditions(c *scorecard.Card, scores []view.Score) (all []Message) {
 		changed += " Before a graceful stop, nines transfers the leadership if the library has a call for that."
 		all = append(all, Message{Label: "Library settings", Text: changed})
 	}
-	m := c.Machine
-	machine := fmt.Sprintf("%s of %s, shared by the load and all local nodes; nines %s.",
-		humanize.Count(m.Cores, "core"), m.CPU, Version(c.Versions))
-	return append(all, Message{Label: "Machine", Text: machine})
+	return append(all, scoreMachines(c))
 }
 
 // departures lists the options in which adapters depart from the defaults of their libraries.

@@ -14,8 +14,9 @@ import (
 )
 
 // ScorecardFindings says in a few sentences which significant differences a scorecard found, with one message for each
-// class of systems. A class of one system has none.
-func ScorecardFindings(c *scorecard.Card, scores []view.Score) (all []Message) {
+// class of systems. A class of one system has none. If slices are missing, the first message says so.
+func ScorecardFindings(c *scorecard.Card, scores []view.Score) []Message {
+	all := missingSlices(c)
 	for _, commit := range []bool{false, true} {
 		for _, t := range view.FaultTables(scoresOfKind(scores, commit).scores) {
 			if len(t.Columns) < 2 {

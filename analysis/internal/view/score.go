@@ -109,6 +109,9 @@ func scoreOf(r *scorecard.Row) Score {
 		}
 	}
 	s.Verdict = NewSystem(r.System, slices.Concat(judged, s.Violations)).Verdict()
+	if len(faults.Trials) == 0 && s.Verdict == analysis.VerdictOK { // their slice is missing, and a healthy cluster shows too little
+		s.Verdict = analysis.VerdictNA
+	}
 	return s
 }
 

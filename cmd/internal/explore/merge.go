@@ -6,7 +6,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -109,8 +108,7 @@ func (s *session) printSlices(w io.Writer) {
 	switch r := s.record; {
 	case r.isMerged():
 		fmt.Fprintln(w)
-		printWrapped(w, "", fmt.Sprintf("Merged from %s on %s. The time is that of the longest slice.",
-			humanize.Count(len(slices.DeleteFunc(slices.Clone(r.Slices), slicerecord.Record.IsMissing)), "slice"), strings.Join(slicerecord.Machines(r.Slices), "; ")))
+		printWrapped(w, "", "Merged from "+slicerecord.Describe(r.Slices)+". The time is that of the longest slice.")
 		for _, state := range r.Searches {
 			if len(state.OtherTimeScales) > 0 {
 				printWrapped(w, "", describeTimeScales(state.System, append([]time.Duration{state.TimeScale}, state.OtherTimeScales...)))

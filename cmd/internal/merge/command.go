@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/explore"
 	"nines/cmd/internal/mergerun"
+	"nines/cmd/internal/scorecard"
 	"nines/cmd/internal/sliceset"
 	"nines/cmd/internal/thresholdreport"
 	"nines/internal/run/assembly"
@@ -79,6 +80,8 @@ func (c *Command) checkThresholds(kind sliceset.Kind) error {
 
 func merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	switch r.Kind {
+	case sliceset.Scorecard:
+		return scorecard.Merge(ctx, t, r)
 	case sliceset.Search:
 		return explore.Merge(ctx, t, r)
 	case sliceset.Run, sliceset.Series:

@@ -21,6 +21,7 @@ import (
 	"nines/cmd/internal/saturate"
 	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
+	"nines/internal/comparison/scorecard"
 	"nines/internal/run/assembly"
 	"nines/internal/run/protocols"
 )
@@ -37,6 +38,7 @@ type Command struct {
 	Out       string   `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/scorecard-TIME."`
 	Quiet     bool     `short:"q" group:"Output:" help:"Print only errors, and the JSON if requested."`
 	JSON      bool     `group:"Output:" help:"Print the scorecard as JSON instead of the summary."`
+	cmdline.SliceFlag
 
 	Secrets *redact.Secrets  `kong:"-"`
 	Outside assembly.Outside `kong:"-"`
@@ -51,7 +53,8 @@ func (*Command) Help() string {
 		"Systems of the same kind are compared in interleaved rounds, which give each one's ratio to the first and its CPU time " +
 		"per operation. Systems that cannot be told apart tie.\n\n" +
 		"The steps are ordinary results of nines run and nines saturate, in a directory for each system. Ctrl-C reports the " +
-		"completed steps, and nines report rebuilds the scorecard from them. See docs/guides/scorecard.md." +
+		"completed steps, and nines report rebuilds the scorecard from them. See docs/guides/scorecard.md.\n\n" +
+		"With --slice, each slice runs some of the steps, and only nines merge reports values. The same command with the same --out continues a slice." +
 		cmdline.Examples(
 			"nines scorecard --quick",
 			"nines scorecard",
@@ -84,7 +87,8 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 	if c.Quick {
 		command = append(command, "--quick")
 	}
-	return runPlans(ctx, t, o, plans, append(command, saturate.LimitFlags(c.TimeLimit, c.MaxRate)...))
+	command = append(command, saturate.LimitFlags(c.TimeLimit, c.MaxRate)...)
+	return runPlans(ctx, t, o, plans, &scorecard.Card{Command: command, Slice: c.Slice})
 }
 
 // Plans reads the scenarios of all steps, so that a mistake shows before the first trial.

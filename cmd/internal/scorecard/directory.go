@@ -33,7 +33,7 @@ var errNoStep = errors.New("no complete trial: there is nothing to report")
 // empty dir selects a new directory below results.
 func createDir(dir string, c *scorecard.Card) (string, error) {
 	if dir == "" {
-		dir = resultdir.UnusedName(filepath.Join("results", "scorecard-"+time.Now().Format("20060102-150405")))
+		dir = resultdir.UnusedName(filepath.Join("results", "scorecard-"+time.Now().Format("20060102-150405")+c.Slice.Suffix()))
 	}
 	if names, _ := os.ReadDir(dir); len(names) > 0 {
 		return "", exit.BadInput(fmt.Errorf("create results directory: %s is not empty (it contains %s): choose a new directory", dir, names[0].Name()))
@@ -45,10 +45,17 @@ func createDir(dir string, c *scorecard.Card) (string, error) {
 	c.Started = time.Now()
 	c.Versions = results.BuildVersions()
 	c.Machine = results.ThisMachine(dir)
-	if err := os.WriteFile(filepath.Join(dir, scorecard.RatesFile), nodeFailureRates(), 0o644); err != nil {
-		return "", fmt.Errorf("write the fault rates: %w", err)
+	return dir, writeCardAndRates(dir, c)
+}
+
+// writeCardAndRates writes the files from which a report starts. It keeps existing rates, which the user may have edited.
+func writeCardAndRates(dir string, c *scorecard.Card) error {
+	if path := filepath.Join(dir, scorecard.RatesFile); c.Slice.IsZero() && !resultdir.IsFile(path) {
+		if err := os.WriteFile(path, nodeFailureRates(), 0o644); err != nil {
+			return fmt.Errorf("write the fault rates: %w", err)
+		}
 	}
-	return dir, results.WriteJSON(filepath.Join(dir, scorecard.File), c)
+	return results.WriteJSON(filepath.Join(dir, scorecard.File), c)
 }
 
 // nodeFailureRates returns the comments of the built-in rates, and the two causes that a scorecard injects.
@@ -70,6 +77,9 @@ func Report(ctx context.Context, t console.Terminal, o console.Mode, dir string)
 	if err != nil {
 		return err
 	}
+	if !c.Slice.IsZero() {
+		return reportSlice(t, o, dir, c)
+	}
 	var years []*project.Projection
 	for _, r := range c.Rows {
 		if r.Steps.Year != nil {
@@ -90,15 +100,18 @@ func Report(ctx context.Context, t console.Terminal, o console.Mode, dir string)
 		return err
 	}
 	if o.JSON {
-		err := console.WriteJSON(t.Out, struct {
-			Dir string `json:"dir"`
-			*scorecard.Card
-		}{dir, c})
-		if err != nil {
+		if err := writeJSON(t.Out, dir, c); err != nil {
 			return err
 		}
 	}
 	return exitStatus(c)
+}
+
+func writeJSON(w io.Writer, dir string, c *scorecard.Card) error {
+	return console.WriteJSON(w, struct {
+		Dir string `json:"dir"`
+		*scorecard.Card
+	}{dir, c})
 }
 
 // Charts returns the charts of the scorecard in dir.
@@ -107,29 +120,51 @@ func Charts(ctx context.Context, dir string) ([]plot.Chart, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !c.Slice.IsZero() {
+		return nil, exit.BadInput(fmt.Errorf("%s is only slice %s of a scorecard: combine the slices with nines merge first", dir, c.Slice))
+	}
 	return report.ScorecardCharts(c), nil
 }
 
+// readCard reads scorecard.json, without the steps.
+func readCard(dir string) (*scorecard.Card, error) {
+	c, path := new(scorecard.Card), filepath.Join(dir, scorecard.File)
+	if err := results.ReadJSON(path, "nines scorecard", c); err != nil {
+		return nil, err
+	}
+	for i := range c.Rows {
+		if system := c.Rows[i].System; !filepath.IsLocal(system) {
+			return nil, fmt.Errorf("%s: the system %q is not a subdirectory", path, system)
+		}
+	}
+	if !c.Slice.IsZero() && (len(c.Slices) != 1 || c.Slices[0].Slice != c.Slice) {
+		return nil, fmt.Errorf("%s: the field slices does not describe slice %s", path, c.Slice)
+	}
+	return c, nil
+}
+
 func readScorecard(ctx context.Context, dir string) (*scorecard.Card, error) {
-	var c scorecard.Card
-	if err := results.ReadJSON(filepath.Join(dir, scorecard.File), "nines scorecard", &c); err != nil {
+	c, err := readCard(dir)
+	if err != nil {
 		return nil, exit.BadInput(err)
 	}
 	trials := 0
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if !filepath.IsLocal(r.System) {
-			return nil, exit.BadInput(fmt.Errorf("%s: the system %q is not a subdirectory", filepath.Join(dir, scorecard.File), r.System))
-		}
 		if err := readSteps(ctx, filepath.Join(dir, r.System), &r.Steps); err != nil {
 			return nil, err
 		}
-		trials += len(r.Steps.Faults.Trials) + len(r.Steps.Search.Trials)
+		for _, step := range r.Steps.ByName() {
+			trials += len(step.Trials)
+		}
+	}
+	if !c.Slice.IsZero() {
+		return c, nil
 	}
 	if trials == 0 {
 		return nil, exit.BadInput(fmt.Errorf("%s has %w", dir, errNoStep))
 	}
-	return &c, projectScorecard(dir, &c)
+	return c, projectScorecard(dir, c)
 }
 
 func readSteps(ctx context.Context, dir string, s *scorecard.Steps) error {
@@ -148,6 +183,7 @@ func readSteps(ctx context.Context, dir string, s *scorecard.Steps) error {
 		if step.Trials, err = resultdir.SummarizeAll(ctx, run.TrialDirs()); err != nil {
 			return err
 		}
+		step.Machine = m.Machine
 		step.Settings = map[string]string{}
 		for _, field := range resultdir.EffectiveSettings(&m)[step.Trials[0].Facts.System] {
 			step.Settings[field.Name] = field.Value

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"time"
 
 	"nines/cmd/internal/console"
@@ -21,12 +20,14 @@ type systemPlan struct {
 	scorecard.Class
 
 	Runs  []plannedStep // the steps that need no knee, beginning with the faults
-	Speed *speedPlan    // nil in a quick scorecard
+	Speed *speedPlan    // nil in a quick scorecard, and if another slice measures the speed
+	Quick bool
 
 	// inRealTime returns the plan for a system that cannot run in virtual time. It is nil if the user insists on that.
 	inRealTime func() (systemPlan, error)
 
-	times stepTimes // set by the preflight
+	others []plannedStep // what [restrict] has taken out of Runs
+	times  stepTimes     // see [estimate]
 }
 
 // stepTimes is how long the steps of a system are expected to take.
@@ -64,26 +65,47 @@ func (p *systemPlan) row() scorecard.Row {
 }
 
 // runPlans measures the systems, and reports them side by side. If a step fails, the other systems are still measured.
-func runPlans(ctx context.Context, t console.Terminal, o runner.Options, plans []systemPlan, command []string) error {
-	if err := reviewScorecard(ctx, t, o, plans); err != nil {
-		return err
-	}
-	card := scorecard.Card{Command: command}
+func runPlans(ctx context.Context, t console.Terminal, o runner.Options, plans []systemPlan, card *scorecard.Card) error {
 	for _, p := range plans {
 		card.Rows = append(card.Rows, p.row())
 	}
-	dir, err := createDir(o.Out, &card)
+	groups, err := groupSteps(plans)
 	if err != nil {
 		return err
 	}
-	r := scoreRun{dir: dir, card: &card, terminal: t, output: console.Mode{Quiet: o.Output.Quiet}}
-	r.terminal.Out = io.Discard
+	own := groups
+	if !card.Slice.IsZero() {
+		if own, err = divide(card, groups); err != nil {
+			return err
+		}
+	}
+	if err := reviewScorecard(ctx, t, o, restrict(plans, own)); err != nil {
+		if o.DryRun && isStatus(err) && !o.Output.JSON && !o.Output.Quiet {
+			printMachines(t.Out, groups, card.Slice)
+		}
+		return err
+	}
+	if !card.Slice.IsZero() {
+		return runSlice(ctx, t, o, plans, card, own)
+	}
+	if err := estimate(plans); err != nil {
+		return err
+	}
+	r := newScoreRun(t, o, card)
+	if r.dir, err = createDir(o.Out, card); err != nil {
+		return err
+	}
 	r.measure(ctx, plans)
+	return r.conclude(ctx, t, o.Output)
+}
+
+// conclude reports the steps, and returns the error that decides the exit code.
+func (r *scoreRun) conclude(ctx context.Context, t console.Terminal, o console.Mode) error {
 	failed := r.failed
 	if ctx.Err() != nil {
-		failed = fmt.Errorf("%w (what was recorded is kept in %s)", exit.ErrInterrupted, dir)
+		failed = fmt.Errorf("%w (what was recorded is kept in %s)", exit.ErrInterrupted, r.dir)
 	}
-	status := Report(context.WithoutCancel(ctx), t, o.Output, dir)
+	status := Report(context.WithoutCancel(ctx), t, o, r.dir)
 	switch {
 	case failed == nil:
 		return status
@@ -99,13 +121,12 @@ func isStatus(err error) bool { return errors.As(err, new(exit.Status)) }
 // not installed, which its first trial would otherwise discover many minutes later.
 func reviewScorecard(ctx context.Context, t console.Terminal, o runner.Options, plans []systemPlan) error {
 	var steps []runner.Pending
-	for i, p := range plans {
+	for _, p := range plans {
 		own, err := p.pending()
 		if err != nil {
 			return err
 		}
 		steps = append(steps, own...)
-		plans[i].times = p.timesOf(own)
 		first := own[0].Trials[0]
 		if _, err := runner.EffectsOf(first); err != nil {
 			return exit.BadInput(err)
@@ -119,15 +140,22 @@ func reviewScorecard(ctx context.Context, t console.Terminal, o runner.Options, 
 	return err
 }
 
-// timesOf estimates the steps that [systemPlan.pending] returned.
-func (p *systemPlan) timesOf(steps []runner.Pending) stepTimes {
-	n := len(p.Runs)
-	times := stepTimes{runs: runner.Duration(steps[:n]...)}
-	if p.Speed != nil {
-		times.search = runner.Duration(steps[n])
-		times.load = runner.Duration(steps[n+1])
+// estimate sets the times of the plans.
+func estimate(plans []systemPlan) error {
+	for i := range plans {
+		p := &plans[i]
+		steps, err := p.pending()
+		if err != nil {
+			return err
+		}
+		n := len(p.Runs)
+		p.times = stepTimes{runs: runner.Duration(steps[:n]...)}
+		if p.Speed != nil {
+			p.times.search = runner.Duration(steps[n])
+			p.times.load = runner.Duration(steps[n+1])
+		}
 	}
-	return times
+	return nil
 }
 
 // pending lists all trials of the system, as far as they are known.

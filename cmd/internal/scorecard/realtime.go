@@ -2,6 +2,7 @@ package scorecard
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -68,28 +69,32 @@ func (r *scoreRun) goOnInRealTime(ctx context.Context, p systemPlan, stuck *stuc
 // hasViolation reports whether a trial of any step of a system has found one.
 func hasViolation(systemDir string) bool {
 	steps, _ := os.ReadDir(systemDir) // without steps, there is none
-	for _, step := range steps {
-		run, err := results.Open(filepath.Join(systemDir, step.Name()))
-		if err != nil {
-			continue
-		}
-		for _, trial := range run.TrialDirs() {
-			var s analysis.Summary
-			if results.ReadTrialSummary(trial, &s) == nil && s.Verdict == analysis.VerdictIllegal {
-				return true
-			}
+	return slices.ContainsFunc(steps, func(step os.DirEntry) bool { return violationsIn(filepath.Join(systemDir, step.Name())) != nil })
+}
+
+// violationsIn returns the trials of a step that have found a violation, even if the step has not ended.
+func violationsIn(stepDir string) (all []analysis.Summary) {
+	run, err := results.Open(stepDir)
+	if err != nil {
+		return nil
+	}
+	for _, trial := range run.TrialDirs() {
+		var s analysis.Summary
+		if results.ReadTrialSummary(trial, &s) == nil && s.Verdict == analysis.VerdictIllegal {
+			all = append(all, s)
 		}
 	}
-	return false
+	return all
 }
 
 // discardVirtual removes the steps of a system that ran in virtual time. It keeps the stuck one aside, and records why.
 func (r *scoreRun) discardVirtual(p systemPlan, stuck *stuckStep) error {
 	dir := filepath.Join(r.dir, p.System)
-	if err := os.Rename(filepath.Join(dir, stuck.name), filepath.Join(dir, scorecard.StuckStep)); err != nil {
+	kept := filepath.Join(dir, scorecard.StuckStep)
+	if err := errors.Join(os.RemoveAll(kept), os.Rename(filepath.Join(dir, stuck.name), kept)); err != nil { // a slice may have got this far before
 		return err
 	}
-	for _, step := range p.Runs {
+	for _, step := range slices.Concat(p.Runs, p.others) {
 		if step.Plan.Scenario.Time != scenario.Virtual {
 			continue
 		}
@@ -97,7 +102,6 @@ func (r *scoreRun) discardVirtual(p systemPlan, stuck *stuckStep) error {
 			return err
 		}
 	}
-	row := slices.IndexFunc(r.card.Rows, func(row scorecard.Row) bool { return row.System == p.System })
-	r.card.Rows[row].Stuck = stuck.Summary
-	return results.WriteJSON(filepath.Join(r.dir, scorecard.File), r.card)
+	r.card.Rows[r.card.RowOf(p.System)].Stuck = stuck.Summary
+	return r.writeCard()
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -13,10 +14,12 @@ import (
 	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/saturate"
 	"nines/internal/comparison/scorecard"
 	"nines/internal/run/assembly"
+	"nines/results"
 )
 
 // A scoreRun executes the steps of a scorecard.
@@ -30,6 +33,15 @@ type scoreRun struct {
 	mu     sync.Mutex
 	failed error                 // of all steps so far
 	stuck  map[string]*stuckStep // by system, until it goes on in real time
+}
+
+func newScoreRun(t console.Terminal, o runner.Options, card *scorecard.Card) *scoreRun {
+	t.Out = io.Discard
+	return &scoreRun{card: card, terminal: t, output: console.Mode{Quiet: o.Output.Quiet}}
+}
+
+func (r *scoreRun) writeCard() error {
+	return results.WriteJSON(filepath.Join(r.dir, scorecard.File), r.card)
 }
 
 // measure runs all steps. The faults come first, so that no verdict rests on a healthy cluster alone.
@@ -64,9 +76,9 @@ func (r *scoreRun) measure(ctx context.Context, plans []systemPlan) {
 	}
 }
 
-// virtual reports whether all of p.Runs are in virtual time.
+// virtual reports whether there are p.Runs, and all are in virtual time.
 func (p *systemPlan) virtual() bool {
-	return !slices.ContainsFunc(p.Runs, func(s plannedStep) bool { return s.Plan.Scenario.Time != scenario.Virtual })
+	return len(p.Runs) > 0 && !slices.ContainsFunc(p.Runs, func(s plannedStep) bool { return s.Plan.Scenario.Time != scenario.Virtual })
 }
 
 // shareMemory returns how many systems in virtual time run at once, and how many trials of each then fit in memory.
@@ -131,7 +143,10 @@ func (r *scoreRun) runVirtual(ctx context.Context, plans []systemPlan) (passed [
 
 // runSteps runs p.Runs, and reports whether the first was completed. If it was not, the others are skipped.
 func (r *scoreRun) runSteps(ctx context.Context, p systemPlan, output console.Mode) bool {
-	output.NoChartFiles = p.Speed == nil // they would take much of the time of a quick scorecard
+	if len(p.Runs) == 0 { // another slice or an earlier attempt has them
+		return true
+	}
+	output.NoChartFiles = p.Quick // they would take much of the time of a quick scorecard
 	if !r.step(ctx, p, p.Runs[0], output) {
 		return false
 	}
@@ -165,8 +180,14 @@ func (r *scoreRun) step(ctx context.Context, p systemPlan, s plannedStep, output
 	if r.stopped(ctx) || r.stuckStepOf(p.System) != nil {
 		return false
 	}
-	o := runner.Options{Out: filepath.Join(r.dir, p.System, s.Name), Output: output}
-	err := runner.Run(ctx, r.terminal, runner.Request{Options: o, Plans: []runner.Plan{s.Plan}, Jobs: s.Jobs, Within: r.show, StopIfStuck: true})
+	dir := filepath.Join(r.dir, p.System, s.Name)
+	request := runner.Request{Options: runner.Options{Output: output}, Jobs: s.Jobs, Within: r.show, StopIfStuck: true}
+	if resultdir.IsFile(filepath.Join(dir, results.ManifestFile)) { // see [scoreRun.remaining]
+		request.Resume, request.Outside = dir, assembly.OutsideOf(s.Plan.Scenario)
+	} else {
+		request.Out, request.Plans = dir, []runner.Plan{s.Plan}
+	}
+	err := runner.Run(ctx, r.terminal, request)
 	stuck, isStuck := errors.AsType[*runner.StuckError](err)
 	switch {
 	case !isStuck:

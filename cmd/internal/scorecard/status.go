@@ -4,11 +4,15 @@ import (
 	"nines/analysis"
 	"nines/cmd/internal/exit"
 	"nines/internal/comparison/scorecard"
+	"nines/internal/measurement/slicerecord"
 )
 
 // exitStatus returns the exit status of a scorecard. A violation for which its protocol is known is a
 // result like any other.
 func exitStatus(c *scorecard.Card) (status error) {
+	if slicerecord.Gaps(c.Slices) != nil {
+		status = exit.Status(exit.Invalid)
+	}
 	for i := range c.Rows {
 		switch r := &c.Rows[i]; {
 		case r.Verdict == analysis.VerdictIllegal && !r.Expected:

@@ -10,7 +10,9 @@ import (
 	"nines/analysis/project"
 	"nines/analysis/saturation"
 	"nines/internal/base/recordvalues"
+	"nines/internal/base/slicing"
 	"nines/internal/comparison/rounds"
+	"nines/internal/measurement/slicerecord"
 	"nines/results"
 )
 
@@ -54,6 +56,22 @@ type Card struct {
 	Rows     []Row            `json:"systems"`
 
 	Comparisons []*rounds.Comparison `json:"comparisons,omitempty"` // one for each class
+
+	// Slice is set if the directory has only some steps. Its rows then get no values.
+	Slice slicing.Slice `json:"slice,omitzero"`
+	// Slices describes that slice, or all that a scorecard was merged from. Machine is then only that of the first.
+	Slices []slicerecord.Record `json:"slices,omitempty"`
+}
+
+// RowOf returns the index of a system's row, or -1.
+func (c *Card) RowOf(system string) int {
+	return slices.IndexFunc(c.Rows, func(r Row) bool { return r.System == system })
+}
+
+// An Assignment says which slice has a step.
+type Assignment struct {
+	Slice    int    `json:"slice"`    // from 1
+	Scenario string `json:"scenario"` // a digest, which shows whether the slices have planned the same step
 }
 
 // A Class is the systems that get the same workload, disks and links, and so are compared with each other.
@@ -86,6 +104,8 @@ type Row struct {
 	System  string   `json:"system"` // also the name of its directory
 	Commit  bool     `json:"commit_protocol"`
 	Planned []string `json:"steps,omitempty"` // see [Row.Plans]
+
+	Split map[string]Assignment `json:"split,omitempty"` // by step, if the scorecard has slices
 
 	Origin  recordvalues.Origin `json:"origin,omitempty"`
 	Changed []string            `json:"changed_settings,omitempty"` // as NAME=VALUE
@@ -175,4 +195,5 @@ func (s *Steps) ByName() map[string]*Step {
 type Step struct {
 	Trials   []analysis.Summary
 	Settings map[string]string // the effective fields of its scenario, by path
+	Machine  results.Machine
 }

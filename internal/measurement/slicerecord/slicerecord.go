@@ -4,6 +4,7 @@ package slicerecord
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"nines/internal/base/humanize"
 	"nines/internal/base/slicing"
@@ -75,9 +76,10 @@ func Gaps(all []Record) (sentences []string) {
 	return sentences
 }
 
-// Machines says where the slices ran, with one phrase for each model, as in "ci-1 and ci-2 (2 cores of AMD EPYC)".
-func Machines(all []Record) (phrases []string) {
-	var models []string
+// Describe says where the slices ran, by model, as in "3 slices on ci-1, ci-2 (2 cores of AMD EPYC); ci-3 (4 cores of AMD EPYC)".
+func Describe(all []Record) string {
+	all = slices.DeleteFunc(slices.Clone(all), Record.IsMissing)
+	var models, phrases []string
 	hosts := make(map[string][]string)
 	for _, r := range all {
 		for _, m := range r.Machines {
@@ -93,5 +95,5 @@ func Machines(all []Record) (phrases []string) {
 	for _, model := range models {
 		phrases = append(phrases, fmt.Sprintf("%s (%s)", humanize.Some(hosts[model], most), model))
 	}
-	return phrases
+	return humanize.Count(len(all), "slice") + " on " + strings.Join(phrases, "; ")
 }

@@ -1,0 +1,68 @@
+package scorecard
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"nines/analysis"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
+	"nines/internal/measurement/slicerecord"
+	"nines/results"
+)
+
+// remaining returns what the earlier attempts at a slice have left to do of its groups, and removes what cannot be continued.
+func (r *scoreRun) remaining(plans []systemPlan, groups []*group) (left []systemPlan, err error) {
+	plans = slices.Clone(plans)
+	for i, p := range plans {
+		if r.card.Rows[i].Stuck != "" && p.inRealTime != nil {
+			if plans[i], err = p.inRealTime(); err != nil {
+				return nil, err
+			}
+		}
+	}
+	var todo []*group
+	for _, g := range groups {
+		dirOf := func(step stepID) string { return filepath.Join(r.dir, plans[step.plan].System, step.name) }
+		steps := slices.DeleteFunc(slices.Clone(g.steps), func(step stepID) bool { return hasEnded(dirOf(step)) })
+		if g.forSpeed && len(steps) > 0 { // the systems are compared at one time and on one machine
+			steps = g.steps
+		}
+		for _, step := range steps {
+			if g.forSpeed || !canResume(dirOf(step)) {
+				if err := discard(dirOf(step)); err != nil {
+					return nil, err
+				}
+			}
+		}
+		todo = append(todo, &group{steps: steps})
+	}
+	left = restrict(plans, todo)
+	return left, estimate(left)
+}
+
+func hasEnded(stepDir string) bool {
+	run, err := results.Open(stepDir)
+	return err == nil && run.Manifest().Ended != nil
+}
+
+// canResume reports whether nines run --resume would continue a step on this machine.
+func canResume(stepDir string) bool {
+	run, err := results.Open(stepDir)
+	if err != nil || resultdir.Interrupted(run) {
+		return false
+	}
+	return slicerecord.Model(run.Manifest().Machine) == slicerecord.Model(results.ThisMachine(stepDir))
+}
+
+// discard removes a step that will be run again, unless that could lose a violation. Virtual time shows one again.
+func discard(stepDir string) error {
+	inRealTime := func(s analysis.Summary) bool { return !s.Facts.Virtual }
+	if slices.ContainsFunc(violationsIn(stepDir), inRealTime) {
+		return exit.BadInput(fmt.Errorf("%s must be run again from its start, but has a consistency violation that might not recur: "+
+			"see nines report, and then move that directory elsewhere", stepDir))
+	}
+	return os.RemoveAll(stepDir)
+}

@@ -1,0 +1,141 @@
+package scorecard
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/runner"
+	"nines/internal/base/humanize"
+	"nines/internal/base/slicing"
+	"nines/internal/comparison/scorecard"
+)
+
+// A stepID names a step by the index of its system's plan.
+type stepID struct {
+	plan int
+	name string
+}
+
+// A group is steps that must run on one machine.
+type group struct {
+	steps    []stepID
+	pending  []runner.Pending
+	forSpeed bool // it compares the speed of a class of systems
+}
+
+// groupSteps puts every step of the plans in one group:
+//
+//   - The steps of a class that measure speed in real time are one group, because their values are compared.
+//   - The other steps of an in-process system are one, because all are repeated if it cannot run in virtual time.
+//   - Each step with faults of a real server is one.
+func groupSteps(plans []systemPlan) (groups []*group, err error) {
+	type key struct {
+		class        scorecard.Class
+		system, step string // empty for the group of a class
+	}
+	byKey := make(map[key]*group)
+	for i, p := range plans {
+		pending, err := p.pending()
+		if err != nil {
+			return nil, err
+		}
+		for n, name := range p.row().Planned {
+			k := key{class: p.Class}
+			switch hasFaults := name == scorecard.FaultStep || name == scorecard.MoreFaultsStep; {
+			case p.InProcess && n < len(p.Runs):
+				k.system = p.System
+			case hasFaults:
+				k.system, k.step = p.System, name
+			}
+			if byKey[k] == nil {
+				byKey[k] = &group{forSpeed: k.system == ""}
+				groups = append(groups, byKey[k])
+			}
+			g := byKey[k]
+			g.steps, g.pending = append(g.steps, stepID{i, name}), append(g.pending, pending[n])
+		}
+	}
+	return groups, nil
+}
+
+// assign returns the index of each group's slice.
+func assign(groups []*group, count int) []int {
+	var weights []time.Duration
+	for _, g := range groups {
+		weights = append(weights, runner.NominalDuration(g.pending...))
+	}
+	return slicing.Assign(weights, count)
+}
+
+// longestSlice estimates how long count machines like this one would take.
+func longestSlice(groups []*group, count int) time.Duration {
+	loads := make([]time.Duration, count)
+	for i, index := range assign(groups, count) {
+		loads[index-1] += runner.Duration(groups[i].pending...)
+	}
+	return slices.Max(loads)
+}
+
+// printMachines ends a dry run with how long several machines would take.
+func printMachines(w io.Writer, groups []*group, slice slicing.Slice) {
+	if !slice.IsZero() {
+		fmt.Fprintf(w, "This is slice %s. The longest slice takes about %s, and one machine would take about %s.\n",
+			slice, console.Estimate(longestSlice(groups, slice.Count)), console.Estimate(longestSlice(groups, 1)))
+		return
+	}
+	var times []string
+	shortest := longestSlice(groups, 1)
+	for _, count := range []int{2, 3, 4, 6, 8, 16} {
+		if d := longestSlice(groups, count); console.Estimate(d) != console.Estimate(shortest) {
+			shortest = d
+			times = append(times, fmt.Sprintf("%s on %d", console.Estimate(d), count))
+		}
+	}
+	if times != nil {
+		fmt.Fprintf(w, "With --slice, about %s machines like this one.\n", humanize.All(times))
+	}
+}
+
+// divide records in the rows which slice has each step, and returns the groups of this slice.
+func divide(c *scorecard.Card, groups []*group) (own []*group, err error) {
+	for i, index := range assign(groups, c.Slice.Count) {
+		g := groups[i]
+		if c.Slice.Has(index) {
+			own = append(own, g)
+		}
+		for n, step := range g.steps {
+			text, err := g.pending[n].Scenario.YAML()
+			if err != nil {
+				return nil, err
+			}
+			row := &c.Rows[step.plan]
+			if row.Split == nil {
+				row.Split = make(map[string]scorecard.Assignment)
+			}
+			row.Split[step.name] = scorecard.Assignment{Slice: index, Scenario: fmt.Sprintf("%.8x", sha256.Sum256(text))}
+		}
+	}
+	return own, nil
+}
+
+// restrict returns the plans with only the steps of the groups, and without the plans that have none of them.
+func restrict(plans []systemPlan, groups []*group) (left []systemPlan) {
+	for i, p := range plans {
+		has := func(name string) bool {
+			return slices.ContainsFunc(groups, func(g *group) bool { return slices.Contains(g.steps, stepID{i, name}) })
+		}
+		p.others = slices.DeleteFunc(slices.Clone(p.Runs), func(s plannedStep) bool { return has(s.Name) })
+		p.Runs = slices.DeleteFunc(slices.Clone(p.Runs), func(s plannedStep) bool { return !has(s.Name) })
+		if !has(scorecard.SearchStep) {
+			p.Speed = nil
+		}
+		if len(p.Runs) > 0 || p.Speed != nil {
+			left = append(left, p)
+		}
+	}
+	return left
+}
