@@ -83,8 +83,9 @@ func loadFields(s *Scenario) []field {
 		byDefault: is(&l.Policy, recordvalues.DefaultPolicy),
 		condition: true,
 	}, {
-		name:      "forward",
-		about:     "Whether followers forward requests to the leader. If off, they reject them with a leader hint.",
+		name: "forward",
+		about: "Whether followers forward requests to the leader. If off, they reject them with a leader hint. The " +
+			"preload, the probes and the final reads follow the hint, and the workload follows `load.policy`.",
 		codec:     onOff(&l.Forward),
 		byDefault: is(&l.Forward, true),
 		condition: true,

@@ -28,7 +28,7 @@ func (t *trial) load() (bench.Config, error) {
 		phase := period * time.Duration(i) / time.Duration(nodes)
 		probes := bench.Open{
 			Class: f.ProbeClass(), Arrivals: bench.Constant(rate, phase-f.Warmup, f.Duration),
-			Source: t.Sources.Probe(i), Picker: bench.Pinned(i), MaxInFlight: bench.MaxInFlight(rate, f.Abandon),
+			Source: t.Sources.Probe(i), Picker: bench.Pinned(i), Dialer: t.ownDialer(), MaxInFlight: bench.MaxInFlight(rate, f.Abandon),
 		}
 		if t.observer != nil {
 			probes.Dialer = t.observer.Dialer(i)

@@ -10,6 +10,7 @@ import (
 	"nines/chaos"
 	"nines/internal/base/humanize"
 	"nines/internal/load/readback"
+	"nines/internal/load/redirect"
 	"nines/results"
 )
 
@@ -25,7 +26,7 @@ func (t *trial) preload(ctx context.Context) ([]bench.Sample, error) {
 	t.Progress(Preloading)
 	kept := bufferRecorder{notify: t.Alive}
 	var errs errorLog
-	var dialer bench.Dialer = t.loadTarget
+	dialer := t.ownDialer()
 	if _, real := t.cluster.(serverCluster); real {
 		dialer = readback.DialFunc(t.dialLoader)
 	}
@@ -50,6 +51,15 @@ func (t *trial) preload(ctx context.Context) ([]bench.Sample, error) {
 		}
 	}
 	return kept.samples, nil
+}
+
+// ownDialer returns the dialer of the preload, the probes and the final reads. They go to every node whatever the load's
+// policy is, so they follow leader hints if the nodes do not forward requests.
+func (t *trial) ownDialer() bench.Dialer {
+	if !t.result.Facts.Scenario.Changes("load.forward") {
+		return t.loadTarget
+	}
+	return redirect.Dialer{Cluster: t.loadTarget, NewSession: func() uint64 { return t.sessions.Add(1) }}
 }
 
 // dialLoader opens a session for the preload of a real server.

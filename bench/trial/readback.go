@@ -149,5 +149,5 @@ func (t *trial) finalDialer() bench.Dialer {
 	if servers, real := t.cluster.(serverCluster); real {
 		return readback.DialFunc(servers.DialLeader)
 	}
-	return t.loadTarget
+	return t.ownDialer()
 }

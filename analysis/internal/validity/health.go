@@ -68,6 +68,8 @@ func (t *trial) baselineHealth(deadline time.Duration) (Gate, scope) {
 	switch {
 	case !long:
 		do = "Schedule the first fault later."
+	case t.Facts.Scenario.Changes("load.forward") && !strings.HasPrefix(t.Facts.Policy, "leader"):
+		do = "Set load.policy: leader, because followers reject requests while load.forward is off."
 	case t.Facts.CPULimit > 0:
 		do = "Raise cpu.limit, lower " + rateToLower(&t.Facts) + ", lengthen the warm-up, or raise load.deadline."
 	case t.Facts.Virtual:

@@ -1,6 +1,9 @@
 package recordvalues
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // DefaultPolicy is the default of a scenario's load.policy.
 const DefaultPolicy = "round-robin"
@@ -11,6 +14,11 @@ type Scenario struct {
 	// DiskKind and DiskSync are the fields disk.kind and disk.sync, which a report states even if they are the default.
 	DiskKind string        `json:"disk_kind"`
 	DiskSync time.Duration `json:"disk_sync_ns"`
+}
+
+// Changes reports whether a field differs from its default. s may be nil.
+func (s *Scenario) Changes(path string) bool {
+	return s != nil && slices.ContainsFunc(s.Changed, func(f ChangedField) bool { return f.Path == path })
 }
 
 // A ChangedField is a scenario field whose value is not its default. Both are written as in a scenario file.

@@ -29,6 +29,7 @@ func Warnings(s *scenario.Scenario) []string {
 		if !setup.IgnoresPolicy(c.Scenario) {
 			all.policy(c.Scenario)
 			all.retries(c.Scenario)
+			all.rejections(c.Scenario)
 		}
 		all.faults(c.Scenario)
 		all.fractions(c.Scenario)

@@ -39,6 +39,7 @@ func TestWarnings(t *testing.T) {
 		"load: {policy: round-robin + hedge}, workload: {name: bank}":             "load.policy",
 		"load: {policy: 'random + retry(timeout=4s)'}":                            "load.abandon",
 		"load: {policy: 'random + retry(timeout=1s)', max_in_flight: 1000}":       "load.max_in_flight",
+		"load: {forward: off}":                                                    "load.forward",
 		"probes: {rate: 0.01}":                                                    "probes.rate",
 		"probes: {rate: 0, once: on}":                                             "probes.once",
 		"faults: [{at: 1s, for: 2s, every: 8s, fault: kill(leader)}]":             "faults[0].every",
@@ -80,6 +81,8 @@ func TestNoWarnings(t *testing.T) {
 	for _, fields := range []string{
 		"load: {burst: {times: 20, every: 10s, for: 5s}}",
 		"load: {ramp: {to: 5000}}",
+		"load: {forward: off, policy: leader}",
+		"load: {forward: off}, systems: [epaxos, 2pc-raft, single]",
 		"load: {diurnal: {amplitude: 1%, period: 10s}}",
 		"load: {policy: round-robin + hedge(after=20ms)}",
 		"load: {policy: 'random + retry(timeout=3s)'}",

@@ -84,6 +84,26 @@ func (w *warnings) policy(s *scenario.Scenario) {
 	}
 }
 
+// rejections warns of a policy that keeps sending requests to followers which reject them.
+func (w *warnings) rejections(s *scenario.Scenario) {
+	p, err := balance.Parse(s.Load.Policy)
+	if err == nil && p.Blind() && !s.Load.Forward && !s.Load.None() && hasFollowers(s) {
+		w.inCell("load.forward", "followers reject their part of the workload, because load.policy is %s: set load.policy: leader", p)
+	}
+}
+
+// hasFollowers reports whether some system of a cell has a single leader, and other nodes.
+func hasFollowers(s *scenario.Scenario) bool {
+	return slices.ContainsFunc(s.Cast(), func(y scenario.System) bool {
+		sys, err := SystemOf(y)
+		if err != nil || NodesOf(s, y) == 1 {
+			return false
+		}
+		p, err := sys.Prepare(sys.Effective(y.Settings))
+		return err == nil && p.Guarantees.Led()
+	})
+}
+
 // retries warns of the limits of the load generator that would leave out attempts, and so hide a retry storm.
 func (w *warnings) retries(s *scenario.Scenario) {
 	l := &s.Load
