@@ -108,13 +108,16 @@ func (p *PlannedTrial) systemRequirements() []requirement {
 	mayReadStale := existing || f.Guarantees.Reads != "linearizable"
 	readsKeys := !f.Txns && !kind.UsesBroker()
 	unreplicatedShards := kind.InProcess() && f.Guarantees.Partitioned && len(f.Shards) == 0
+	// An endpoint may stand for several nodes.
+	oneNode := !existing && len(f.Nodes) == 1
 	leaderless := f.Guarantees.Leaderless && !existing || unreplicatedShards
 	notThis := ", so not for " + f.System + ": select other systems, or use another metric"
 	return []requirement{
 		{metric.Transactions, metric.Transactional(f), "measured only by transactions on accounts or lists, as in the workload bank: use error_rate or throughput"},
 		{metric.AtomicCommit, mayBeSharded, "measured only for atomic commit across shards" + notThis},
 		{metric.Leader, !leaderless, "measured only for a system with a leader" + notThis},
-		{metric.Replicas, !unreplicatedShards, "measured only for a system with replicas" + notThis},
+		{metric.Replicas, !unreplicatedShards && !oneNode, "measured only for a system with replicas" + notThis},
+		{metric.SeveralNodes, !oneNode, "measured only for a system with several nodes" + notThis},
 		{metric.WeakReads, mayReadStale && readsKeys, "measured only for reads of single keys that need not be linearizable: use 'verdict = ok'"},
 		{metric.Route, f.Route != "", "measured only for a system with a route, such as a proxy" + notThis},
 		{metric.RealTime, !f.Virtual, "not measured in virtual time: use --time real"},

@@ -6,7 +6,7 @@ import "nines/analysis/internal/flaws"
 func episodeFields() []Metric {
 	return []Metric{
 		{ID: NewLeader, Unit: Milliseconds, Group: flaws.Duration, Label: "new leader after",
-			Requires:   Leader,
+			Requires:   Leader | SeveralNodes,
 			Missing:    NotObserved,
 			Definition: "time from injection until another node was elected leader"},
 		{ID: Downtime, Unit: Milliseconds, Group: flaws.Downtime, Label: "downtime",
@@ -36,8 +36,9 @@ func episodeFields() []Metric {
 			Definition: "total time after injection in which probes to a node that the fault hit failed; " +
 				"the longest of those nodes"},
 		{ID: OtherNodesDowntime, Unit: Milliseconds, Group: flaws.Downtime, Label: "downtime of other nodes",
-			Stream:  AllProbes,
-			Missing: NotApplicable,
+			Requires: SeveralNodes,
+			Stream:   AllProbes,
+			Missing:  NotApplicable,
 			Definition: "total time after injection in which probes to a node that the fault did not hit failed; " +
 				"the longest of those nodes"},
 		{ID: OutageBeforeHealing, Unit: Milliseconds, Group: flaws.Duration, Label: "longest outage before healing",
@@ -76,7 +77,7 @@ func episodeFields() []Metric {
 			Definition: "the longest time for which a participant in atomic commit did not know the outcome of a " +
 				"transaction that it had prepared"},
 		{ID: LeaderLossDetected, Unit: Milliseconds, Group: flaws.Duration, Label: "leader loss detected after",
-			Requires:   Leader,
+			Requires:   Leader | SeveralNodes,
 			Missing:    NotObserved,
 			Definition: "time from injection until a node that the fault did not hit stopped following the leader"},
 		{ID: FirstWrite, Unit: Milliseconds, Group: flaws.Duration, Label: "first write after",

@@ -30,6 +30,7 @@ const (
 	ExistingCluster                  // nines is a client of a cluster that it did not start
 	Operation                        // a fault is a rolling restart or a replacement
 	Replicas                         // some nodes are replicas of each other
+	SeveralNodes                     // the cluster has more than one node
 	CPUModel                         // CPU time is modeled
 	Election                         // the workload is leader-election
 	Watchers                         // the workload is watchers

@@ -23,6 +23,7 @@ func OutlineOf(p Trial) setup.Outline {
 	f.Virtual = x.Virtual()
 	f.CPUModel = x.CPUModel()
 	f.Guarantees = x.guarantees()
+	f.Nodes = x.Nodes
 	f.Shards = x.Shards()
 	f.Route = x.route()
 	f.Object = workload.Object

@@ -56,6 +56,8 @@ func TestEveryMetricIsDecidedOrRefused(t *testing.T) {
 		"stale reads":    {system: "{system: paxos, reads: local}", fault: kill, probes: 20},
 		"only reads":     {system: "raft", fault: kill, probes: 20, fields: "workload: {name: ycsb-c, keys: 10}"},
 		"only writes":    {system: "raft", fault: kill, probes: 20, fields: "workload: {reads: 0, keys: 10}"},
+		"one node down":  {system: "single", fault: "pause(n1)", probes: 20},
+		"one Raft node":  {system: "raft", fault: "pause(n1)", probes: 20, fields: "nodes: 1"},
 		"replacement":    {system: "etcdraft", fault: "replace(leader)", probes: 20},
 		"one node":       {system: "single", probes: 20},
 		"no leader":      {system: "paxos-classic", fault: "kill(n1)", probes: 20},
