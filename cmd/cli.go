@@ -72,6 +72,8 @@ type cli struct {
 	Trial  trialproc.TrialCommand  `cmd:"" hidden:"" help:"Run one trial of a results directory. Started by nines run."`
 	Agent  trialproc.AgentCommand  `cmd:"" hidden:"" help:"Generate part of a trial's load. Started by the trial."`
 	Worker trialproc.WorkerCommand `cmd:"" hidden:"" help:"Run trials in virtual time. Started by nines explore."`
+
+	Capabilities trialproc.CapabilitiesCommand `cmd:"" hidden:"" help:"Find the faults that an outside system supports. Started by nines list."`
 }
 
 const about = `Measure the latency, availability and consistency of replicated systems under faults.

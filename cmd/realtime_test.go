@@ -22,6 +22,9 @@ const declaresLocker = "NINES_TEST_LOCKER"
 
 // outsideSystems returns what this process declares when it stands in for nines.
 func outsideSystems() []system.System {
+	if os.Getenv(declaresListed) != "" {
+		return listedSystems()
+	}
 	if os.Getenv(declaresLocker) == "" {
 		return nil
 	}

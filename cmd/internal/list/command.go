@@ -2,6 +2,7 @@
 package list
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/list/listing"
 	"nines/cmd/internal/reference"
+	"nines/cmd/internal/trialproc"
 	"nines/internal/run/assembly"
 )
 
@@ -31,9 +33,13 @@ func (*Command) Help() string {
 }
 
 // Run implements the command.
-func (c *Command) Run(t console.Terminal, outside assembly.Outside) error {
+func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
 	if !c.Markdown {
-		return listing.Print(t.Out, c.What, c.Name, c.rowsOf(outside, t.Err)...)
+		rows, err := c.rowsOf(ctx, outside, t.Err)
+		if err != nil {
+			return err
+		}
+		return listing.Print(t.Out, c.What, c.Name, rows...)
 	}
 	if c.What != "faults" || c.Name != "" {
 		return exit.BadInput(errors.New("--markdown is only for nines list faults, without a name"))
@@ -44,17 +50,21 @@ func (c *Command) Run(t console.Terminal, outside assembly.Outside) error {
 
 // rowsOf returns the outside systems. Only a running node shows which faults it supports, so it probes those whose
 // faults will be printed.
-func (c *Command) rowsOf(outside assembly.Outside, warnings io.Writer) []adapters.System {
+func (c *Command) rowsOf(ctx context.Context, outside assembly.Outside, warnings io.Writer) ([]adapters.System, error) {
 	rows := outside.Rows()
 	for i := range rows {
 		showsFaults := c.What == "systems" && c.Name == rows[i].Name || c.What == "faults" && c.Name != ""
 		if !showsFaults {
 			continue
 		}
-		var err error
-		if rows[i], err = outside.Probe(i); err != nil {
+		lacks, err := trialproc.Lacks(ctx, rows[i].Name)
+		if ctx.Err() != nil {
+			return nil, exit.ErrInterrupted
+		}
+		rows[i].Caps &^= lacks
+		if err != nil {
 			fmt.Fprintf(warnings, "Warning: %s may support fewer faults than are listed, because a test cluster failed: %v\n", rows[i].Name, err)
 		}
 	}
-	return rows
+	return rows, nil
 }

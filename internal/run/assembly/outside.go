@@ -96,15 +96,6 @@ func (o Outside) Rows() (rows []adapters.System) {
 	return rows
 }
 
-// Probe starts a cluster of system i, and returns its row without the faults that its nodes do not support.
-// With an error, the row may still have some of those.
-func (o Outside) Probe(i int) (adapters.System, error) {
-	row := outsideRow(o[i].Declaration)
-	lacks, err := declared.Lacks(*o[i].Declaration)
-	row.Caps &^= lacks
-	return row, err
-}
-
 // WithProtocols returns all in-process systems: the built-in ones, and then these.
 func (o Outside) WithProtocols() setup.Systems {
 	var own setup.Systems
