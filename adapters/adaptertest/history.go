@@ -31,6 +31,7 @@ func linearizable(t *testing.T, c *cluster) {
 	}
 	c.wantLinearizable(history)
 	c.converge()
+	c.s.skipIfIncomplete(t)
 }
 
 func (c *cluster) wantLinearizable(history []bench.Sample) {
@@ -44,7 +45,10 @@ func (c *cluster) wantLinearizable(history []bench.Sample) {
 func (c *cluster) disturb(period time.Duration) {
 	for end := time.Now().Add(period - 6*time.Second); time.Now().Before(end); {
 		c.killFor(c.target(), 2*time.Second)
-		heal := c.isolate(c.target())
+		heal := func() {}
+		if !c.s.lacksLinkFaults() {
+			heal = c.isolate(c.target())
+		}
 		time.Sleep(2 * time.Second)
 		heal()
 		time.Sleep(time.Second)

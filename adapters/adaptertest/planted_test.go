@@ -138,12 +138,16 @@ func TestPartitionsAreSkippedUnlessTolerated(t *testing.T) {
 // The suite reports to a real testing.T, so each system runs in a process of its own.
 func TestReportsOfTheSuite(t *testing.T) {
 	const variable = "NINES_TEST_PLANT"
+	const withoutLinkFaults = "no network faults"
 	for _, c := range []struct {
 		name  string
 		plant plant
 		tests string
 		want  []string // regular expressions
 	}{
+		{withoutLinkFaults, func(o replica.Open) replica.Open { return o }, "history|times_out_returns|^storms", []string{
+			`SKIP: \S+a_history`, `SKIP: \S+times_out_returns`, `SKIP: \S+/storms `, `SKIP: \S+/storms/seed_`, noLinkFaults,
+		}},
 		{"correct", func(o replica.Open) replica.Open { return o }, "compacted|truncat", []string{
 			`PASS: \S+a_node_that_missed`, `PASS: \S+an_isolated`, `PASS: \S+truncat`,
 		}},
@@ -160,7 +164,11 @@ func TestReportsOfTheSuite(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			Run(t, Of(t, system.System{Name: "planted", Open: c.plant(correct.Open), Guarantees: system.Guarantees{Isolation: system.NoTransactions}}))
+			planted := system.System{Name: "planted", Open: c.plant(correct.Open), Guarantees: system.Guarantees{Isolation: system.NoTransactions}}
+			if c.name == withoutLinkFaults {
+				planted.Unsupported = chaos.CanLink
+			}
+			Run(t, Of(t, planted))
 		}
 		if os.Getenv(variable) != "" {
 			continue

@@ -34,6 +34,14 @@ func Storms(t *testing.T, s System, n uint64) {
 // successful operations.
 type load func(c *cluster, period time.Duration) (wait func(), judge func() (ok int))
 
+// runStorms runs the storms of the suite in a subtest.
+func runStorms(t *testing.T, name string, s System, l load) {
+	t.Run(name, func(t *testing.T) {
+		storms(t, s, efforttest.MostStorms, l)
+		s.skipIfIncomplete(t)
+	})
+}
+
 // storms runs the seeds from 1 to n, plus the effort's offset. With less than the full effort, it stops as soon
 // as enough operations have succeeded.
 func storms(t *testing.T, s System, n uint64, l load) {
@@ -49,6 +57,7 @@ func storms(t *testing.T, s System, n uint64, l load) {
 				defer c.stop()
 				ok += c.storm(rnd, l)
 			})
+			s.skipIfIncomplete(t)
 		})
 	}
 	t.Logf("%d operations succeeded", ok)
@@ -169,7 +178,7 @@ func (s *injector) inject() {
 	case 5:
 		s.injectLinkFault(chaos.LinkFault{Cut: true})
 	case 6:
-		s.heals = append(s.heals, s.c.isolate(s.randomNode()))
+		s.isolate()
 	case 7:
 		s.injectLinkFault(s.partialFault())
 	case 8:
@@ -215,14 +224,9 @@ func (s *injector) crashLoop() {
 	late := chaos.LinkFault{Duplicate: s.rnd.Float64(), Reorder: s.rnd.Float64(), Late: time.Duration(1+s.rnd.IntN(1000)) * time.Millisecond}
 	for _, other := range s.c.Nodes() {
 		for _, l := range [][2]string{{n, other}, {other, n}} {
-			if n == other {
-				continue
+			if heal, ok := s.hurtLink(l[0], l[1], late); ok {
+				defer heal()
 			}
-			heal, err := s.c.HurtLink(l[0], l[1], late)
-			if err != nil {
-				s.c.t.Fatal(err)
-			}
-			defer heal()
 		}
 	}
 	life := 1 + s.rnd.IntN(1000)
@@ -266,16 +270,31 @@ func (s *injector) transferLeader() {
 	_ = s.c.leaders().TransferLeader(ctx, s.randomNode())
 }
 
-func (s *injector) injectLinkFault(f chaos.LinkFault) {
-	from, to := s.randomNode(), s.randomNode()
-	if from == to {
-		return
+func (s *injector) isolate() {
+	if !s.c.s.lacksLinkFaults() {
+		s.heals = append(s.heals, s.c.isolate(s.randomNode()))
 	}
-	heal, err := s.c.HurtLink(from, to, f)
+}
+
+func (s *injector) injectLinkFault(f chaos.LinkFault) {
+	if heal, ok := s.hurtLink(s.randomNode(), s.randomNode(), f); ok {
+		s.heals = append(s.heals, heal)
+	}
+}
+
+// hurtLink injects the part of a fault that the system supports. It returns false if there is no such link.
+func (s *injector) hurtLink(from, to string, f chaos.LinkFault) (heal func(), ok bool) {
+	if from == to || s.c.s.lacksLinkFaults() {
+		return nil, false
+	}
+	if s.c.s.unsupported&chaos.CanDouble != 0 {
+		f.Duplicate = 0
+	}
+	end, err := s.c.HurtLink(from, to, f)
 	if err != nil {
 		s.c.t.Fatal(err)
 	}
-	s.heals = append(s.heals, func() { heal() })
+	return func() { end() }, true
 }
 
 // partialFault returns a random network fault other than a partition.

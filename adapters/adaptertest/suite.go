@@ -10,7 +10,8 @@
 // retried.
 //
 // A test of something that the system lacks is skipped, with the reason. That applies to transactions ([System.Txns]),
-// snapshots, leadership transfer, membership changes and unsupported faults.
+// snapshots, leadership transfer, membership changes and unsupported faults. A test that mixes network faults with
+// others runs without them, and is then reported as skipped unless it has failed.
 //
 // Pass your declaration to [Of], and the result to [Run]. [LinkFaults] adds partial partitions.
 package adaptertest
@@ -83,21 +84,23 @@ const (
 	peers            // replicated, with at least three nodes
 	withLeader       // replicated, with at least three nodes and a leader
 	replicated       // replicated, of any size
-	sharded          // sharded, with at least three nodes
 	peerDisks        // like peers, on Env.Disk
-	shardDisks       // like sharded, on Env.Disk
+	shardDisks       // sharded, with at least three nodes, on Env.Disk
+	peerCuts         // like peers, and a network partition can be injected
+	shardCuts        // sharded, with at least three nodes, and a network partition can be injected
 	peerLinks        // like peers, and must recover from a network partition
 	leaderLinks      // like withLeader, and must recover from a network partition
 )
 
 // skipReason returns why a test does not apply to s, or "" if it does.
 func (n need) skipReason(s System) string {
-	cutsLinks := n == peerLinks || n == leaderLinks
+	mustRecover := n == peerLinks || n == leaderLinks
+	cutsLinks := mustRecover || n == peerCuts || n == shardCuts
 	switch {
 	case n == anySystem:
 	case s.ownFiles && (n == peerDisks || n == shardDisks):
 		return "no disk fault can be injected into the system's own files"
-	case s.Partitioned != (n == sharded || n == shardDisks):
+	case s.Partitioned != (n == shardCuts || n == shardDisks):
 		if s.Partitioned {
 			return "applies only to replicated systems"
 		}
@@ -106,12 +109,26 @@ func (n need) skipReason(s System) string {
 		return "needs at least three nodes"
 	case (n == withLeader || n == leaderLinks) && s.Leaderless:
 		return "applies only to systems with a leader"
-	case cutsLinks && s.Synchronous:
+	case mustRecover && s.Synchronous:
 		return "the system assumes a synchronous network, so it need not recover from a partition"
-	case cutsLinks && s.unsupported&chaos.CanLink != 0:
-		return "the system does not support network faults"
+	case cutsLinks && s.lacksLinkFaults():
+		return noLinkFaults
 	}
 	return ""
+}
+
+const noLinkFaults = "the system does not support network faults"
+
+// lacksLinkFaults reports whether the nodes have a network into which no fault can be injected.
+func (s System) lacksLinkFaults() bool { return s.Nodes > 1 && s.unsupported&chaos.CanLink != 0 }
+
+// skipIfIncomplete ends a test that has left out its network faults. The test still fails if another fault has shown a
+// bug, but it does not pass.
+func (s System) skipIfIncomplete(t *testing.T) {
+	t.Helper()
+	if s.lacksLinkFaults() {
+		t.Skip(noLinkFaults + ", so only the other parts of this test ran")
+	}
 }
 
 // TakeTurns sets GOMAXPROCS to 1. Goroutines in virtual time mostly hand off to each other, which takes
@@ -138,8 +155,8 @@ func runOn(t *testing.T, s System) {
 		{"a history under faults is linearizable", anySystem, linearizable},
 		{"acknowledged writes survive the " + s.killName() + " of every node", anySystem, durable},
 		{"a retried command is applied once", replicated, once},
-		{"a client that times out returns immediately", peers, abandon},
-		{"a client that times out leaves no locks behind", sharded, abandonSharded},
+		{"a client that times out returns immediately", peerCuts, abandon},
+		{"a client that times out leaves no locks behind", shardCuts, abandonSharded},
 		{"a node that missed compacted entries comes back", peers, catchUp},
 		{"an isolated node that missed compacted entries comes back", peerLinks, catchUpIsolated},
 		{"operations wait for a leader", peers, waitsForLeader},
@@ -155,7 +172,7 @@ func runOn(t *testing.T, s System) {
 		larger.Nodes = 5
 	}
 	runAll(t, larger, []test{{"nodes restart after their logs were truncated", leaderLinks, restartAfterTruncation}})
-	t.Run("storms", func(t *testing.T) { storms(t, s, efforttest.MostStorms, registers) })
+	runStorms(t, "storms", s, registers)
 	t.Run("node faults", func(t *testing.T) { testNodeFaults(t, s) })
 	t.Run("transactions", func(t *testing.T) {
 		if !s.Txns {

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters/internal/efforttest"
 	"nines/bench"
 )
 
@@ -25,8 +24,8 @@ func transactions(t *testing.T, s System) {
 		{"their network and disk bytes are counted", anySystem, cost},
 		{"conflicting ones all finish", anySystem, contention},
 	})
-	t.Run("transfers keep the total", func(t *testing.T) { storms(t, s, efforttest.MostStorms, bank) })
-	t.Run("appends are isolated", func(t *testing.T) { storms(t, s, efforttest.MostStorms, lists) })
+	runStorms(t, "transfers keep the total", s, bank)
+	runStorms(t, "appends are isolated", s, lists)
 }
 
 func transact(id uint64, ms ...bench.Micro) bench.Op {
@@ -193,10 +192,12 @@ func cost(t *testing.T, c *cluster) {
 	before := c.Cost()
 	c.do(c.session(c.target()), op)
 	got := c.Cost().Less(before)
-	tooLittleOnDisk := got.DiskBytes < quorum*2*size && !c.s.ownFiles // nines cannot see those
-	if tooLittleOnDisk || got.Bytes < (quorum-1)*2*size {
+	tooLittleOnDisk := got.DiskBytes < quorum*2*size && !c.s.ownFiles        // nines cannot see those
+	tooLittleSent := got.Bytes < (quorum-1)*2*size && !c.s.lacksLinkFaults() // it may have a network of its own
+	if tooLittleOnDisk || tooLittleSent {
 		t.Errorf("a transaction that writes two values of %d bytes cost %+v, and %d nodes must have them", size, got, quorum)
 	}
+	c.s.skipIfIncomplete(t)
 }
 
 // contention has many clients lock the same few keys in random order. No faults are injected, so all
