@@ -28,3 +28,25 @@ func TestElectionIgnoresThePolicy(t *testing.T) {
 		t.Errorf("the trial has the policy %q, the timeout %v and the changed fields %+v", f.Policy, f.AttemptTimeout, f.Scenario.Changed)
 	}
 }
+
+func TestOnlyItsAuthorIsToldToRemoveAPolicy(t *testing.T) {
+	election := []scenario.Set{{Path: "systems", Value: "[etcd]"}, {Path: "workload.name", Value: "leader-election"}}
+	file, text, err := scenario.Open("quickstart")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for want, sets := range map[string][]scenario.Set{
+		"the value from quickstart has no effect": election,
+		"it has no effect":                        append(election, scenario.Set{Path: "load.policy", Value: "random"}),
+	} {
+		s, err := scenario.Parse(file, text, CatalogOfAnyMachine(), sets...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(Warnings(s), "\n")
+		wroteIt := len(sets) > len(election)
+		if !strings.Contains(got, "load.policy: "+want) || strings.Contains(got, "remove it") != wroteIt {
+			t.Errorf("with %v, got %q", sets, got)
+		}
+	}
+}

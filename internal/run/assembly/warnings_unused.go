@@ -3,6 +3,7 @@ package assembly
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"nines/adapters"
 	"nines/bench"
@@ -17,7 +18,9 @@ import (
 type use struct {
 	field   string
 	ignored bool
-	why     string // why the field is ignored, and what would be right
+	why     string // continues "it has no effect"
+	instead string // what would be right, other than removing the field; may be empty
+	want    string // what would be right, if removing the field is not
 
 	// set means that the cell asks for something with the field. usesOf finds the fields that differ from their declared
 	// default, so a rule needs it only for a request that this does not show.
@@ -32,9 +35,65 @@ type use struct {
 func (w *warnings) unusedFields(s *scenario.Scenario) {
 	for _, u := range usesOf(s) {
 		if u.set && u.ignored {
-			w.inRun(u.field, "it has no effect%s", u.why)
+			w.inRun(u.field, "%s", u.warning(builtinSetting(s, u.field)))
 		}
 	}
+}
+
+// warning describes an ignored field. builtin names the built-in scenario that has set it, or is empty if the user has.
+func (u use) warning(builtin string) string {
+	text := "it has no effect" + u.why
+	var remedies []string
+	switch {
+	case builtin != "":
+		text = "the value from " + builtin + " has no effect" + u.why
+	case u.want == "":
+		remedies = append(remedies, "remove it")
+	}
+	if u.want != "" {
+		remedies = append(remedies, "want "+u.want)
+	}
+	if u.instead != "" {
+		remedies = append(remedies, u.instead)
+	}
+	if remedies == nil {
+		return text
+	}
+	return text + ": " + strings.Join(remedies, ", or ")
+}
+
+// builtinSetting returns the scenario's name if the built-in scenario of that name gives a field the same values, and
+// otherwise "".
+func builtinSetting(s *scenario.Scenario, field string) string {
+	all, err := scenario.List()
+	if err != nil || !slices.ContainsFunc(all, func(i scenario.Info) bool { return i.Name == s.Name }) {
+		return ""
+	}
+	file, text, err := scenario.Open(s.Name)
+	if err != nil {
+		return ""
+	}
+	original, err := scenario.Recall(file, text, CatalogOfAnyMachine())
+	if err != nil {
+		return ""
+	}
+	if own := changedValues(s, field); own == nil || !slices.Equal(own, changedValues(original, field)) {
+		return ""
+	}
+	return s.Name
+}
+
+// changedValues returns the values of a field in all cells, apart from its default.
+func changedValues(s *scenario.Scenario, field string) (values []string) {
+	cat := setup.CommonCatalog()
+	for _, c := range s.Cells() {
+		for _, f := range c.Changed(cat) {
+			if f.Path == field && !slices.Contains(values, f.Value) {
+				values = append(values, f.Value)
+			}
+		}
+	}
+	return values
 }
 
 // IgnoredDefaults implements [scenario.Catalog].IgnoredDefaults. [Warnings] finds the fields with any other value.
@@ -42,7 +101,7 @@ func IgnoredDefaults(s *scenario.Scenario, stated func(field string) bool) []str
 	var w warnings
 	for _, u := range usesOf(s) {
 		if u.ignored && u.replaced && !u.set && stated(u.field) {
-			w.inRun(u.field, "it has no effect%s", u.why)
+			w.inRun(u.field, "%s", u.warning(""))
 		}
 	}
 	return w.lines(len(s.Cells()))
@@ -75,38 +134,44 @@ func workloadUses(s *scenario.Scenario) []use {
 	return []use{{
 		field:   "workload.theta",
 		ignored: distribution == workloads.Uniform || distribution == workloads.Hotspot,
-		why:     " on the distribution " + k.Distribution + ": remove it, or set distribution: zipfian",
+		why:     " on the distribution " + k.Distribution,
+		instead: "set distribution: zipfian",
 	}, {
 		field:   "workload.distribution",
 		neutral: distribution == workloads.Uniform,
 		ignored: k.Keys == 1,
-		why:     " on a single key: remove it, or raise workload.keys",
+		why:     " on a single key",
+		instead: "raise workload.keys",
 	}, {
 		field:   "workload.conflicts",
 		ignored: k.Keys == 1,
-		why:     " on a single key: remove it, or raise workload.keys",
+		why:     " on a single key",
+		instead: "raise workload.keys",
 	}, {
 		field:   "workload.cas",
 		ignored: k.Reads == 1,
-		why:     ", because all operations are reads: want workload.reads below 1",
+		why:     ", because all operations are reads",
+		want:    "workload.reads below 1",
 	}, {
 		field:   "workload.value_size",
 		neutral: k.ValueSize == bench.MinValueSize,
 		ignored: e.Txns() && e.Object != bench.Ranges,
-		why:     " on the workload " + e.Name + ", which writes only numbers: remove it",
+		why:     " on the workload " + e.Name + ", which writes only numbers",
 	}, {
 		field:   "workload.lease",
 		ignored: e.Object == bench.Locks && k.Lease > s.Warmup+s.Duration,
-		why:     ", because the load ends before any lock expires: want less than the duration of " + humanize.Span(s.Duration),
+		why:     ", because the load ends before any lock expires",
+		want:    "less than the duration of " + humanize.Span(s.Duration),
 	}, {
 		field:    "load.policy",
 		ignored:  setup.IgnoresPolicy(s),
 		replaced: true,
-		why:      " on the workload " + e.Name + ", whose contenders use the server's usual client: remove it",
+		why:      " on the workload " + e.Name + ", whose contenders use the server's usual client",
 	}, {
 		field:   "probes.once",
 		ignored: s.Probes.Rate == 0,
-		why:     " without probes, so lost writes are not counted: want probes.rate above 0",
+		why:     " without probes, so lost writes are not counted",
+		want:    "probes.rate above 0",
 	}}
 }
 
@@ -136,54 +201,58 @@ func clusterUses(s *scenario.Scenario) []use {
 		existing = existing && shared
 		elsewhere = elsewhere && (shared || host.Listed || host.Name == Kubernetes)
 	}
-	const ownTiming = ": remove it, or use the system's own settings (see: nines list systems NAME)"
+	const ownTiming = "use the system's own settings (see: nines list systems NAME)"
 	return []use{{
 		field:    "timing.election",
 		ignored:  len(ownElection) > 0,
 		replaced: true,
-		why:      " on " + humanize.All(ownElection) + ownTiming,
+		why:      " on " + humanize.All(ownElection),
+		instead:  ownTiming,
 	}, {
 		field:    "timing.heartbeat",
 		ignored:  len(ownHeartbeat) > 0,
 		replaced: true,
-		why:      " on " + humanize.All(ownHeartbeat) + ownTiming,
+		why:      " on " + humanize.All(ownHeartbeat),
+		instead:  ownTiming,
 	}, {
 		field:    "nodes",
 		neutral:  s.Nodes == NodesOf(s, s.Systems[0]),
 		ignored:  fixedSize,
 		replaced: s.Nodes != NodesOf(s, s.Systems[0]),
-		why:      ", because every system has a fixed size: remove it, or add a replicated system",
+		why:      ", because every system has a fixed size",
+		instead:  "add a replicated system",
 	}, {
 		field:   "hosts",
 		set:     len(s.Hosts) > 0,
 		ignored: len(s.Hosts) > s.Nodes,
-		why:     fmt.Sprintf(" beyond the first %d of its %d machines: want nodes: %[2]d, or fewer machines", s.Nodes, len(s.Hosts)),
+		why:     fmt.Sprintf(" beyond the first %d of its %d machines", s.Nodes, len(s.Hosts)),
+		want:    fmt.Sprintf("nodes: %d, or fewer machines", len(s.Hosts)),
 	}, {
 		field:    "links",
 		neutral:  setup.RoundTrip(s, s.Nodes) == 0,
 		ignored:  existing,
 		replaced: setup.RoundTrip(s, s.Nodes) > 0,
-		why:      " on an existing cluster, which has its own network: remove it",
+		why:      " on an existing cluster, which has its own network",
 	}, {
 		field:   "transport",
 		set:     s.Transport == recordvalues.MessageTransport,
 		neutral: s.Transport == recordvalues.TCPTransport, // as a server has
 		ignored: len(overTCP) > 0,
-		why:     " on " + humanize.All(overTCP) + ", because a server has its own connections: remove it",
+		why:     " on " + humanize.All(overTCP) + ", because a server has its own connections",
 	}, {
 		field:   "leader",
 		neutral: s.Leader == scenario.ElectedLeader,
 		ignored: existing,
-		why:     " on an existing cluster, whose leader stays where it is: remove it",
+		why:     " on an existing cluster, whose leader stays where it is",
 	}, {
 		field:   "disk.kind",
 		ignored: elsewhere,
-		why:     " on host " + s.Host + ", whose servers use their own disks: remove it",
+		why:     " on host " + s.Host + ", whose servers use their own disks",
 	}, {
 		field:    "batch", // the parser refuses any other value for a server
 		ignored:  len(servers) > 0,
 		replaced: true,
-		why:      " on " + humanize.All(servers) + ", because a server has its own batch limits: remove it",
+		why:      " on " + humanize.All(servers) + ", because a server has its own batch limits",
 	}}
 }
 
@@ -192,17 +261,18 @@ func cpuUses(s *scenario.Scenario) []use {
 		sys, err := SystemOf(y)
 		return err == nil && setup.ModelsCPU(s, sys.Caps)
 	})
-	why := " in real time: remove it, or set time: virtual"
+	why, instead := " in real time", "set time: virtual"
 	if s.Time == scenario.Virtual {
-		why = ", because no system of the scenario has nodes with a modeled CPU: remove it"
+		why, instead = ", because no system of the scenario has nodes with a modeled CPU", ""
 	}
 	uses := []use{{
 		field:   "cpu.limit",
 		ignored: modeled && s.CPU.Limit >= 1,
-		why:     ", because a modeled node has one CPU: want less than 1, or lower costs",
+		why:     ", because a modeled node has one CPU",
+		want:    "less than 1, or lower costs",
 	}}
 	for _, field := range []string{"cpu.model", "cpu.per_message", "cpu.per_request", "cpu.per_kib"} {
-		uses = append(uses, use{field: field, ignored: !modeled, why: why})
+		uses = append(uses, use{field: field, ignored: !modeled, why: why, instead: instead})
 	}
 	return uses
 }
