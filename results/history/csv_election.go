@@ -5,6 +5,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/table"
+	"nines/internal/measurement/trialkind"
 )
 
 // A history of an election has the rows campaign and resign, and further columns for the fencing tokens and the
@@ -12,6 +13,17 @@ import (
 
 // isBelief reports whether a sample is a campaign or a resign. A contender records these itself, so they have no node.
 func isBelief(s *bench.Sample) bool { return s.Kind == bench.Campaign || s.Kind == bench.Resign }
+
+// hasNode reports whether an operation involved the node that its sample names.
+func (h *History) hasNode(s *bench.Sample) bool {
+	return !isBelief(s) && !trialkind.Of(&h.Facts).LackedHolder(s)
+}
+
+// needsNoNode reports whether the row's operation may have reached no node.
+func (r *row) needsNoNode(s *bench.Sample) bool {
+	lackedHolder := r.object == bench.Election && s.Outcome == bench.Rejected && len(r.cells[colToken]) == 0
+	return s.Outcome == bench.Dropped || isBelief(s) || lackedHolder
+}
 
 // tokenOf returns the field of a sample that holds its fencing token, or nil.
 func tokenOf(s *bench.Sample) *uint64 {

@@ -260,7 +260,7 @@ func (r *row) parseSample() (s bench.Sample, ok bool) {
 	}
 	s.User = r.users.id(user)
 	var few bool
-	if needsNoNode := s.Outcome == bench.Dropped || isBelief(&s); needsNoNode && len(r.cells[colNode]) == 0 {
+	if r.needsNoNode(&s) && len(r.cells[colNode]) == 0 {
 		s.Node = noNode
 	} else if s.Node, few = r.nodes.index(r.cells[colNode]); !few {
 		ok = r.errorf(colNode, "there are more than %d nodes", len(r.nodes.list))

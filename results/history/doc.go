@@ -58,7 +58,7 @@
 //     n [v …]].
 //   - election: a campaign when a contender (user) begins to act as the holder, its resign, and each guarded write. The
 //     first two need no node. All have a fencing token in the column token, and an accepted write may have a revision.
-//     Needless handovers need the faults.
+//     A write that was rejected for lack of a holder has neither a token nor a node. Needless handovers need the faults.
 //   - watches: the operations of registers, and the rows of watchers.
 //
 // A watcher is one session, whose rows are ordered by done_ms. Keys are numbers from 0, and a write has its revision if

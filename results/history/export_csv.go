@@ -109,7 +109,7 @@ func (h *History) cell(b []byte, column int, s *bench.Sample, txns map[uint64]*b
 	case colSession:
 		return h.session(b, s.Session)
 	case colNode:
-		if !isBelief(s) {
+		if h.hasNode(s) {
 			return append(b, quoted(h.node(s))...)
 		}
 	case colKind:

@@ -146,8 +146,10 @@ func (e *ednWriter) invoke(op int32) {
 	}
 	e.open[s.Session] = op
 	e.begin("invoke", s, s.Sent)
-	e.line = append(e.line, ", :node "...)
-	e.line = strconv.AppendQuote(e.line, e.node(s))
+	if e.hasNode(s) {
+		e.line = append(e.line, ", :node "...)
+		e.line = strconv.AppendQuote(e.line, e.node(s))
+	}
 	if o := e.object(s); o != "" {
 		e.line = fmt.Appendf(e.line, ", :object :%s", o)
 		if o == bench.Locks && s.Kind == bench.CAS {

@@ -198,12 +198,12 @@ func (t *trial) shares() []Share {
 		add(Share{Kind: kind.String()}, t.Requests.Where(func(s *bench.Sample) bool { return s.Kind == kind }))
 	}
 	for n, node := range t.AddressedNodes() {
-		add(Share{Node: node}, t.Requests.Where(func(s *bench.Sample) bool { return int(s.Node) == n }))
+		add(Share{Node: node}, t.Requests.Where(func(s *bench.Sample) bool { return t.SentTo(s, n) }))
 	}
 	for _, f := range t.Spans {
 		phase := fmt.Sprintf("during %d %s", f.Index+1, f.Fault)
 		for n, node := range t.AddressedNodes() {
-			add(Share{Node: node, Phase: phase}, t.DueIn(f.Start, f.End).Where(func(s *bench.Sample) bool { return int(s.Node) == n }))
+			add(Share{Node: node, Phase: phase}, t.DueIn(f.Start, f.End).Where(func(s *bench.Sample) bool { return t.SentTo(s, n) }))
 		}
 	}
 	return out

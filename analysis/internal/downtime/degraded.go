@@ -2,7 +2,6 @@ package downtime
 
 import (
 	"math"
-	"slices"
 
 	"nines/analysis/internal/record"
 	"nines/bench"
@@ -20,7 +19,7 @@ func (t *trial) degraded(f record.Span) bool {
 	during := t.DueIn(f.Start, end)
 	// A node that is down refuses its own clients, whatever the system does.
 	failedElsewhere := func(s *bench.Sample) bool {
-		return s.Outcome != bench.OK && !slices.Contains(f.Nodes, t.NodeName(s.Node))
+		return s.Outcome != bench.OK && !t.SentToAny(s, f.Nodes)
 	}
 	return moreFrequent(t.late, before, during) || moreFrequent(failedElsewhere, before, during)
 }

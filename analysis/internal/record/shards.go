@@ -28,6 +28,16 @@ func (t *Trial) AddressedNodes() []string {
 	return t.Facts.Nodes
 }
 
+// SentTo reports whether an operation was addressed to the node with an index.
+func (t *Trial) SentTo(s *bench.Sample, node int) bool {
+	return int(s.Node) == node && !t.Kind().LackedHolder(s)
+}
+
+// SentToAny reports whether an operation was addressed to one of the named nodes.
+func (t *Trial) SentToAny(s *bench.Sample, names []string) bool {
+	return slices.Contains(names, t.NodeName(s.Node)) && !t.Kind().LackedHolder(s)
+}
+
 // routed stands for the node of a routed request.
 const routed = "routed"
 

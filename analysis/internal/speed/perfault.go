@@ -1,7 +1,6 @@
 package speed
 
 import (
-	"slices"
 	"time"
 
 	"nines/analysis/internal/number"
@@ -61,7 +60,7 @@ func (t *trial) servedIn(from, to time.Duration, hit []string) Under {
 			kind.Good++
 		}
 		u.Tries, u.Hedges = u.Tries+uint64(s.Tries), u.Hedges+uint64(s.Hedges)
-		if s.Outcome != bench.Dropped && int(s.Node) < len(t.AddressedNodes()) && slices.Contains(hit, t.Facts.Nodes[s.Node]) {
+		if s.Outcome != bench.Dropped && t.SentToAny(s, hit) {
 			u.OnHit++
 		}
 	}

@@ -30,7 +30,7 @@ func (t *trial) splits() []Latency {
 		add(Latency{Kind: kind.String()}, t.Requests.Where(func(s *bench.Sample) bool { return s.Kind == kind }))
 	}
 	for i, node := range t.AddressedNodes() {
-		add(Latency{Node: node}, t.Requests.Where(func(s *bench.Sample) bool { return int(s.Node) == i }))
+		add(Latency{Node: node}, t.Requests.Where(func(s *bench.Sample) bool { return t.SentTo(s, i) }))
 	}
 	for _, p := range t.phases() {
 		add(Latency{Phase: p.name}, p.of(t))

@@ -40,6 +40,7 @@ var errNoHolder = fmt.Errorf("no running contender holds the lock: %w", bench.Er
 func (s *holderSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	t := s.all.holder()
 	if t == nil || t.token != op.Expect || !t.works() {
+		op.Expect = 0 // the holder may have stopped since Next, and the history must show that nothing was sent
 		return bench.Reply{}, errNoHolder
 	}
 	w, err := t.write(ctx, op)

@@ -115,6 +115,13 @@ func (k Kind) UsesBroker() bool { return k.broker }
 // ElectsHolder reports whether the workload is the guarded writes of an elected holder of a lock.
 func (k Kind) ElectsHolder() bool { return k.election }
 
+// LackedHolder reports whether an operation is a guarded write that was due while no holder worked. It was sent to no
+// node, whichever its sample names.
+func (k Kind) LackedHolder(s *bench.Sample) bool {
+	guarded := k.election && s.Class == bench.Main && s.Kind == bench.Write
+	return guarded && s.Expect == 0 && s.Outcome == bench.Rejected
+}
+
 // LoadChoosesNodes reports whether each request of the workload went to the node that the load chose for it. A route
 // chooses by itself, and so does the client of a lock's holder.
 func (k Kind) LoadChoosesNodes() bool { return !k.routed && !k.election }
