@@ -41,7 +41,7 @@ var layers = []layer{
 
 	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/existing/... internal/kube/... internal/load/... " +
 		"adapters/internal/diskfault"},
-	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/... adapters/system " +
+	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/... adapters/system adapters/internal/rpcrule " +
 		"internal/protocol/connection internal/protocol/raftcore internal/protocol/raftshard internal/protocol/twophase"},
 	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring adapters/internal/stored " +
 		"bench/servicetest/internal/... internal/existing/clientfuncs"},

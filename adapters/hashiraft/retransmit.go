@@ -6,11 +6,9 @@ import (
 	"sync"
 	"time"
 
+	"nines/adapters/internal/rpcrule"
 	"nines/adapters/replica"
 )
-
-// packetSize is the payload of one TCP segment on Ethernet, in bytes.
-const packetSize = 1460
 
 // remind sends a reminder for each request that is slower than usual and older than a heartbeat interval,
 // which is when the other protocols retransmit. The peer resends its response, or stays silent because it
@@ -28,11 +26,11 @@ func (t *transport) remind() {
 		case <-timer.C:
 			overdue, next := t.overdue(time.Now())
 			for _, c := range overdue {
-				m, size := &reminder{id: c.id, connection: c.Connection()}, idSize
-				if whole := c.size(t.id); whole <= packetSize {
-					m.request, size = c.request, whole
+				m, size := &reminder{id: c.id, connection: c.Connection()}, c.size(t.id)
+				if rpcrule.FitsPacket(size) {
+					m.request = c.request
 				}
-				t.port.Send(c.node, m, size)
+				t.port.Send(c.node, m, rpcrule.ReminderSize(size))
 			}
 			timer.Reset(next)
 		}
@@ -81,7 +79,7 @@ func (t *transport) handleReminder(from string, r *reminder) {
 		again.resent = true
 		t.receive(from, &again)
 	default:
-		t.port.Send(from, &missing{r.id}, idSize)
+		t.port.Send(from, &missing{r.id}, rpcrule.ControlSize)
 	}
 }
 

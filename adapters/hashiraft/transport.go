@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"nines/adapters/internal/rpcrule"
 	"nines/adapters/replica"
 )
 
@@ -72,15 +73,12 @@ type call struct {
 // accepted.
 type ack struct{ term, id uint64 }
 
-// rpcTimeout only matters for unreachable nodes. Lost messages are retransmitted much sooner.
-const rpcTimeout = 10 * time.Second
-
 func newTransport(env replica.Env, cfg Config) *transport {
 	t := &transport{
 		id:               env.ID,
 		member:           serverID(replica.Member{Node: env.ID, Life: env.Life}),
 		port:             env.Link,
-		timeout:          cmp.Or(cfg.RPCTimeout, max(rpcTimeout, env.Timing.Election)),
+		timeout:          cmp.Or(cfg.RPCTimeout, rpcrule.Timeout(env.Timing.Election)),
 		minReminderDelay: env.Timing.Heartbeat,
 		pipeline:         cfg.Pipeline,
 		requests:         make(chan raft.RPC, maxRequests),
@@ -302,10 +300,6 @@ func (t *transport) TimeoutNow(id raft.ServerID, to raft.ServerAddress, args *ra
 	return copyResponse(resp, body, err)
 }
 
-// timeoutScale is the number of snapshot bytes that extend the timeout by one RPC timeout, as in the
-// library's network transport.
-const timeoutScale = 256 << 10
-
 // InstallSnapshot implements [raft.Transport]. It sends the snapshot as one message, and the link
 // derives the transfer time from its size.
 func (t *transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
@@ -314,7 +308,7 @@ func (t *transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, arg
 		return fmt.Errorf("read the snapshot for %s: %w", to, err)
 	}
 	c := *args
-	timeout := t.timeout * time.Duration(1+len(state)/timeoutScale)
+	timeout := rpcrule.Extended(t.timeout, len(state))
 	body, err := t.roundTrip(to, &request{to: id, call: &c, state: state}, 0, timeout)
 	return copyResponse(resp, body, err)
 }

@@ -84,9 +84,6 @@ func (r *reminder) Appends() bool { return r.request != nil && r.request.Appends
 // missing replies to a reminder whose request never arrived.
 type missing struct{ id uint64 }
 
-// idSize is the encoded size of a reminder or missing message, which stand in for TCP's retransmission.
-const idSize = 1 + 8
-
 // Encoded sizes in bytes, as sent by the library's own network transport, which uses MessagePack with
 // field names. The sender's name occurs as ID and as address, and in some requests also as leader or
 // candidate. Numbers are counted as five bytes each.

@@ -7,13 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-)
 
-// The timeout matters only for a peer that is unreachable or stalled, because lost messages are retransmitted much sooner.
-// It grows with the size of the messages, as in the network transport of hashicorp/raft.
-const (
-	rpcTimeout      = 10 * time.Second
-	bytesPerTimeout = 256 << 10
+	"nines/adapters/internal/rpcrule"
 )
 
 var (
@@ -111,7 +106,7 @@ func (c *rpcClient) roundTrip(ctx context.Context, to string, body any, size int
 
 // timeout returns the time limit of an RPC that transfers so many bytes.
 func (c *rpcClient) timeout(bytes int) time.Duration {
-	return max(rpcTimeout, c.node.env.Timing.Election) * time.Duration(1+bytes/bytesPerTimeout)
+	return rpcrule.Extended(rpcrule.Timeout(c.node.env.Timing.Election), bytes)
 }
 
 // register gives the call its request, and returns a copy.
@@ -154,7 +149,7 @@ func (c *rpcClient) remind(to string, call *rpcCall, lostResponses int) {
 	c.mu.Lock()
 	reminder := rpcReminder{call.request, lostResponses}
 	c.mu.Unlock()
-	c.node.Send(to, reminder, reminder.wireSize())
+	c.node.Send(to, reminder, rpcrule.ReminderSize(reminder.size))
 }
 
 func (c *rpcClient) onResponse(from string, r rpcResponse) {

@@ -1,11 +1,9 @@
 package replica
 
-import "time"
+import (
+	"time"
 
-// Sizes in bytes.
-const (
-	packetSize  = 1460  // the payload of one TCP segment on Ethernet
-	controlSize = 1 + 8 // a message without a body, which stands in for TCP's acknowledgements
+	"nines/adapters/internal/rpcrule"
 )
 
 // An incarnation is one run of a node, from a start to a stop. It is compared by its address, so no two are ever equal.
@@ -46,17 +44,10 @@ type rpcReminder struct {
 // RedundantOverTCP makes a link drop the reminder while TCP is still retransmitting the request or its response.
 func (rpcReminder) RedundantOverTCP() {}
 
-func (r rpcReminder) carriesRequest() bool { return r.size <= packetSize }
+func (r rpcReminder) carriesRequest() bool { return rpcrule.FitsPacket(r.size) }
 
 // Appends is false for a reminder without its request.
 func (r rpcReminder) Appends() bool { return r.carriesRequest() && appends(r.body) }
-
-func (r rpcReminder) wireSize() int {
-	if r.carriesRequest() {
-		return r.size
-	}
-	return controlSize
-}
 
 // An rpcOutcome is what the peer says about a request.
 type rpcOutcome uint8
@@ -85,7 +76,7 @@ func (r rpcResponse) Appends() bool { return appends(r.body) }
 
 // control returns a response without a body.
 func (h rpcHeader) control(outcome rpcOutcome, copies int) rpcResponse {
-	return rpcResponse{rpcHeader: h, outcome: outcome, size: controlSize, copies: copies}
+	return rpcResponse{rpcHeader: h, outcome: outcome, size: rpcrule.ControlSize, copies: copies}
 }
 
 // The optional methods of a message, which package link looks for.

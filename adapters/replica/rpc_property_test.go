@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"nines/adapters/internal/rpcrule"
 	"nines/adapters/link"
 	"nines/bench"
 	"nines/chaos"
@@ -47,7 +48,9 @@ func requestUnderFaults(t *testing.T, seed uint64, timing Timing) {
 	var running sync.WaitGroup
 	for i := range callers {
 		own := rand.New(rand.NewPCG(seed, uint64(i+1)))
-		size := func() int { return []int{10, packetSize, 20 * packetSize, bytesPerTimeout}[own.IntN(4)] }
+		size := func() int {
+			return []int{10, rpcrule.PacketSize, 20 * rpcrule.PacketSize, rpcrule.BytesPerTimeout}[own.IntN(4)]
+		}
 		from, to := direction(i)
 		running.Go(func() {
 			for last := false; !last; time.Sleep(upTo(own, timing.Heartbeat)) {
@@ -118,7 +121,7 @@ func randomFault(random *rand.Rand, heartbeat time.Duration) chaos.LinkFault {
 		{Duplicate: 0.5},
 		{Reorder: 0.5, Late: 20 * heartbeat},
 		{Delay: 2 * heartbeat, Jitter: heartbeat},
-		{Rate: int64(10 * packetSize * time.Second / heartbeat)},
+		{Rate: int64(10 * rpcrule.PacketSize * time.Second / heartbeat)},
 		{Clog: true},
 		{Reset: true},
 		{Appends: true},

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"nines/adapters/internal/rpcrule"
 	"nines/adapters/link"
 	"nines/bench"
 	"nines/chaos"
@@ -152,8 +153,8 @@ func TestLossIsRepairedAfterAHeartbeatInterval(t *testing.T) {
 	}{
 		"request":        {"a", "b", small, small, 1, 3 * small},
 		"response":       {"b", "a", small, small, 1, 4 * small},
-		"large request":  {"a", "b", large, small, 2, 2*large + 2*controlSize + small},
-		"large response": {"b", "a", small, large, 2, 2*large + controlSize + 3*small},
+		"large request":  {"a", "b", large, small, 2, 2*large + 2*rpcrule.ControlSize + small},
+		"large response": {"b", "a", small, large, 2, 2*large + rpcrule.ControlSize + 3*small},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inPair(t, oneWay, func(t *testing.T, p *pair) {
@@ -240,10 +241,10 @@ func TestRequestFails(t *testing.T) {
 		after          time.Duration
 		handled        int
 	}{
-		"partition":      {before: func(p *pair) { p.hurt("a", "b", cut) }, want: errRPCTimeout, after: rpcTimeout},
-		"append loss":    {before: func(p *pair) { p.hurt("a", "b", chaos.LinkFault{Appends: true}) }, want: errRPCTimeout, after: rpcTimeout},
-		"lost responses": {before: func(p *pair) { p.hurt("b", "a", cut) }, want: errRPCTimeout, after: rpcTimeout, handled: 1},
-		"peer fails":     {during: func(p *pair) { p.node("b").Fail(failure) }, want: errRPCTimeout, after: rpcTimeout, handled: 1},
+		"partition":      {before: func(p *pair) { p.hurt("a", "b", cut) }, want: errRPCTimeout, after: 10 * time.Second},
+		"append loss":    {before: func(p *pair) { p.hurt("a", "b", chaos.LinkFault{Appends: true}) }, want: errRPCTimeout, after: 10 * time.Second},
+		"lost responses": {before: func(p *pair) { p.hurt("b", "a", cut) }, want: errRPCTimeout, after: 10 * time.Second, handled: 1},
+		"peer fails":     {during: func(p *pair) { p.node("b").Fail(failure) }, want: errRPCTimeout, after: 10 * time.Second, handled: 1},
 		"peer restarts":  {during: func(p *pair) { p.restart("b") }, want: errPeerRestarted, after: timing.Heartbeat + 2*oneWay, handled: 1},
 		"caller fails":   {during: func(p *pair) { p.node("a").Fail(failure) }, want: errNodeStopped, after: soon, handled: 1},
 		"caller closed":  {before: func(p *pair) { p.node("a").Close() }, want: errNodeStopped},
