@@ -56,12 +56,13 @@ type legendEntry struct {
 	mark  func(draw.Canvas) // draws the swatch across the given canvas
 }
 
-// SVG renders the chart as a standalone SVG file.
+// SVG renders the chart as a standalone SVG file, which needs no installed font.
 func (c Chart) SVG(f Format) ([]byte, error) {
-	raw, _, err := c.svg(f)
+	raw, canvas, err := c.svg(f)
 	if err != nil {
 		return nil, err
 	}
+	raw = withFittedTexts(raw, canvas.texts, true)
 	// Arial and Helvetica have the same metrics as the font of the layout.
 	const family = `style="font-family:Liberation Sans`
 	raw = bytes.ReplaceAll(raw, []byte(family), []byte(family+",Arial,Helvetica,sans-serif"))
@@ -74,7 +75,7 @@ func (c Chart) SVG(f Format) ([]byte, error) {
 
 var svgSize = regexp.MustCompile(`<svg width="[^"]*" height="[^"]*"`)
 
-func (c Chart) svg(f Format) ([]byte, []timeRegion, error) {
+func (c Chart) svg(f Format) ([]byte, *recordingCanvas, error) {
 	canvas := &recordingCanvas{Canvas: vgsvg.New(f.Width, c.totalHeight(f))}
 	dc := draw.New(canvas)
 	if f.Headed || f.printed() { // unlike a bitmap, an SVG starts out transparent
@@ -86,7 +87,7 @@ func (c Chart) svg(f Format) ([]byte, []timeRegion, error) {
 	if _, err := canvas.WriteTo(&b); err != nil {
 		return nil, nil, fmt.Errorf("draw chart %s as SVG: %w", c.Name, err)
 	}
-	return canvas.withTextLengths(b.Bytes()), canvas.regions, nil
+	return b.Bytes(), canvas, nil
 }
 
 // PNG renders the chart as a PNG image at 160 dpi.

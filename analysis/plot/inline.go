@@ -13,10 +13,11 @@ import (
 // alt text as its aria-label. Each area that shows a trial over time is covered by a rect of class
 // "face", whose data attributes give the trial and the period.
 func (c Chart) Inline(f Format, class string) ([]byte, error) {
-	raw, faces, err := c.svg(f)
+	raw, canvas, err := c.svg(f)
 	if err != nil {
 		return nil, err
 	}
+	raw = withFittedTexts(raw, canvas.texts, false)
 	start := bytes.Index(raw, []byte("<svg"))
 	end := bytes.IndexByte(raw[max(start, 0):], '>')
 	last := bytes.LastIndex(raw, []byte("</svg>"))
@@ -27,8 +28,8 @@ func (c Chart) Inline(f Format, class string) ([]byte, error) {
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %.6g %.6g" role="img" class="%s" aria-label="%s">`,
 		f.Width.Points(), c.totalHeight(f).Points(), html.EscapeString(class), html.EscapeString(sanitize(c.Alt)))
 	writeRestyled(&b, raw[start+end+1:last])
-	for i := range faces {
-		faces[i].write(&b, c.totalHeight(f))
+	for i := range canvas.regions {
+		canvas.regions[i].write(&b, c.totalHeight(f))
 	}
 	b.Write(raw[last:])
 	return b.Bytes(), nil

@@ -21,40 +21,17 @@ type timeRegion struct {
 	from, to float64 // trial time, in seconds
 }
 
-// A recordingCanvas is an SVG canvas that records time regions and the width of each text.
+// A recordingCanvas is an SVG canvas that records time regions and texts.
 type recordingCanvas struct {
 	*vgsvg.Canvas
-	regions    []timeRegion
-	textWidths []vg.Length // in drawing order; 0 if the text needs one of the viewer's fonts
+	regions []timeRegion
+	texts   []drawnText // in drawing order
 }
 
 // FillString implements [vg.Canvas].
 func (f *recordingCanvas) FillString(in font.Face, at vg.Point, text string) {
-	var width vg.Length
-	if firstMissing(in, text) < 0 {
-		width = textWidth(in, text)
-	}
-	f.textWidths = append(f.textWidths, width)
+	f.texts = append(f.texts, drawnText{in, at, text})
 	f.Canvas.FillString(in, at, text)
-}
-
-// withTextLengths adds a textLength attribute to each text element. Without it, a viewer that has
-// neither Liberation Sans nor Arial would substitute a font in which the texts overlap.
-func (f *recordingCanvas) withTextLengths(drawing []byte) []byte {
-	parts := bytes.Split(drawing, []byte("<text "))
-	if len(parts) != len(f.textWidths)+1 {
-		return drawing
-	}
-	var out bytes.Buffer
-	out.Write(parts[0])
-	for i, part := range parts[1:] {
-		out.WriteString("<text ")
-		if f.textWidths[i] > 0 {
-			fmt.Fprintf(&out, `textLength="%.4g" lengthAdjust="spacingAndGlyphs" `, f.textWidths[i].Points())
-		}
-		out.Write(part)
-	}
-	return out.Bytes()
 }
 
 // addTimeRegion records that an area shows the given period of a trial. It does nothing unless c draws
