@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	outages "nines/analysis/internal/downtime"
 	"nines/analysis/internal/record"
 	"nines/internal/base/quorum"
 	"nines/internal/measurement/faulteffect"
@@ -37,6 +38,8 @@ type Observation struct {
 	LostWorkloadWrites int `json:"lost_workload_writes,omitempty"`
 	// Unobserved is the further downtime that time in which the service was not observed may hide.
 	Unobserved analysis.MS `json:"unobserved_ms,omitempty"`
+	// Shared is the longest full outage that counts for a later fault, although this one was still active.
+	Shared analysis.MS `json:"shared_ms,omitempty"`
 	// Routed is set if one sender sent all probes, instead of one for each node.
 	Routed bool `json:"routed,omitempty"`
 	// Layout is set if the shards are groups of nodes.
@@ -100,6 +103,10 @@ func observe(s *analysis.Summary, e *analysis.Episode) Observation {
 	}
 	if s.Gaps.Measured {
 		o.Resolution = s.Gaps.Resolution
+	}
+	o.Shared = outages.SharedIn(&s.Gaps, e, &s.Facts).Length
+	for i := range s.ByShard {
+		o.Shared = max(o.Shared, outages.SharedIn(&s.ByShard[i].Gaps, e, &s.Facts).Length)
 	}
 	hit, others := nodeDowntime(e)
 	gap := func(o analysis.Outage) Bound { return Bound{float64(o.Length), o.Censored} }

@@ -65,19 +65,26 @@ type schedule struct {
 	seconds float64
 }
 
+// lanes returns the faults by the row of their labels, from the top.
+func (s schedule) lanes() [][]span {
+	return view.Lanes(s.spans, func(sp span) (from, to float64) { return sp.from / s.seconds, sp.healFrom / s.seconds })
+}
+
 // namesFit reports whether every fault's full name fits above its band. It estimates the width of the
 // data area, because the legend must agree with the labels and is laid out first.
 func (s schedule) namesFit(f Format) bool {
 	style := faultTextStyle(f)
 	room := f.Width - 2*f.margin() - f.length(4.5)
-	end := vg.Length(-1e9)
-	for _, sp := range s.spans {
-		mid := vg.Length((sp.from+sp.healFrom)/2/s.seconds) * room
-		half := style.Width(sanitize(sp.step.Name())) / 2
-		if mid-half < end || mid+half > room+f.length(1) || mid < half-f.length(4) {
-			return false
+	for _, lane := range s.lanes() {
+		end := vg.Length(-1e9)
+		for _, sp := range lane {
+			mid := vg.Length((sp.from+sp.healFrom)/2/s.seconds) * room
+			half := style.Width(sanitize(sp.step.Name())) / 2
+			if mid-half < end || mid+half > room+f.length(1) || mid < half-f.length(4) {
+				return false
+			}
+			end = mid + half + f.length(0.8)
 		}
-		end = mid + half + f.length(0.8)
 	}
 	return true
 }
@@ -85,24 +92,31 @@ func (s schedule) namesFit(f Format) bool {
 func faultTextStyle(f Format) text.Style { return textStyle(muted, f.Text*0.95, font.WeightNormal) }
 
 // labels names the faults in the strip that stripHeight reserves above the data area. It uses letters if
-// the full names do not fit, and skips labels that would still overlap.
+// the full names do not fit, and skips labels that would still overlap. The bands of overlapping faults do not show
+// which label is whose, so each label then stands on a line of its fault's length.
 func (s schedule) labels(f Format) plotter {
-	named := s.namesFit(f)
+	named, lanes := s.namesFit(f), s.lanes()
 	return func(c draw.Canvas, x, y func(float64) vg.Length) {
 		style := faultTextStyle(f)
-		end := vg.Length(-1e9)
-		for _, sp := range s.spans {
-			name := sp.step.Letter
-			if named {
-				name = sanitize(sp.step.Name())
+		for i, lane := range lanes {
+			bottom := c.Max.Y + vg.Length(len(lanes)-1-i)*laneHeight(f)
+			end := vg.Length(-1e9)
+			for _, sp := range lane {
+				left, right := clampX(c, x(sp.from)), clampX(c, x(sp.healFrom))
+				if len(lanes) > 1 {
+					c.StrokeLine2(stroke(muted, 1, 0.8), left, bottom+f.length(0.15), right, bottom+f.length(0.15))
+				}
+				name := sp.step.Letter
+				if named {
+					name = sanitize(sp.step.Name())
+				}
+				half, mid := style.Width(name)/2, (left+right)/2
+				if mid-half < end {
+					continue
+				}
+				end = mid + half + f.length(0.3)
+				drawText(c, aligned(style, text.XCenter), vg.Point{X: mid, Y: bottom + f.length(0.45)}, name)
 			}
-			half := style.Width(name) / 2
-			mid := (clampX(c, x(sp.from)) + clampX(c, x(sp.healFrom))) / 2
-			if mid-half < end {
-				continue
-			}
-			end = mid + half + f.length(0.3)
-			drawText(c, aligned(style, text.XCenter), vg.Point{X: mid, Y: c.Max.Y + f.length(0.45)}, name)
 		}
 	}
 }
@@ -130,5 +144,12 @@ func (s schedule) stripHeight(f Format) vg.Length {
 	if len(s.spans) == 0 {
 		return f.length(0.5)
 	}
-	return f.length(1.7)
+	return f.length(1.7) + s.furtherLanes(f)
 }
+
+// furtherLanes returns by how much the labels of overlapping faults make a chart taller.
+func (s schedule) furtherLanes(f Format) vg.Length {
+	return vg.Length(max(0, len(s.lanes())-1)) * laneHeight(f)
+}
+
+func laneHeight(f Format) vg.Length { return f.length(1.4) }

@@ -37,7 +37,7 @@ func Heat(s System, steps []Step) (c Chart, ok bool) {
 			return append(keys, plan.keys(f)...)
 		},
 		axes:   axisNames{x: "time", y: "response time of " + s.label()},
-		height: func(f Format) vg.Length { return f.pickHeight(230, 200) },
+		height: func(f Format) vg.Length { return f.pickHeight(230, 200) + plan.furtherLanes(f) },
 		body: func(dc draw.Canvas, f Format) {
 			area := m.draw(dc, f, s.tint(), plan, t.Facts.Deadline.Seconds()*1000)
 			addTimeRegion(dc, area, t, 0, plan.seconds)

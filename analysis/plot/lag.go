@@ -56,7 +56,7 @@ func lagChart(s System, steps []Step) (c Chart, ok bool) {
 			return append(keys, plan.keys(f)...)
 		},
 		axes:   axisNames{x: "time", y: "replica lag of " + s.label()},
-		height: func(f Format) vg.Length { return f.pickHeight(180, 160) },
+		height: func(f Format) vg.Length { return f.pickHeight(180, 160) + plan.furtherLanes(f) },
 		body: func(dc draw.Canvas, f Format) {
 			p := newPlot(f)
 			timeAxis(p, f, plan.seconds)

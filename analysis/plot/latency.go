@@ -40,7 +40,7 @@ func Latency(s System, steps []Step) Chart {
 			return append(keys, plan.keys(f)...)
 		},
 		axes:   axisNames{x: "time", y: "response time of " + s.label()},
-		height: func(f Format) vg.Length { return f.pickHeight(230, 200) },
+		height: func(f Format) vg.Length { return f.pickHeight(230, 200) + plan.furtherLanes(f) },
 		body: func(dc draw.Canvas, f Format) {
 			drawLatency(dc, f, s, plan, bins, deadline)
 		},

@@ -58,8 +58,10 @@ func Throughput(s System, steps []Step) Chart {
 			}
 			return append(keys, append(plan.keys(f), lanes.keys(s.tint())...)...)
 		},
-		axes:   axisNames{x: "time", y: "ops/s of " + s.label()},
-		height: func(f Format) vg.Length { return f.pickHeight(200, 180) + worstHeight(f, marked) + lanes.height(f) },
+		axes: axisNames{x: "time", y: "ops/s of " + s.label()},
+		height: func(f Format) vg.Length {
+			return f.pickHeight(200, 180) + plan.furtherLanes(f) + worstHeight(f, marked) + lanes.height(f)
+		},
 		body: func(dc draw.Canvas, f Format) {
 			dc.Min.Y += worstHeight(f, marked) + lanes.height(f)
 			p := drawThroughput(dc, f, s, plan, bins, per, others)

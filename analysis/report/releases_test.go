@@ -42,9 +42,10 @@ var corrected = map[string]string{
 	"f96929b/realtime": shortPauses + `|outcome.after_ms: 1747\.`,
 	// A baseline that is slow, but has no outage, only gets a warning.
 	"f96929b/servers": `healthy baseline.pass: true`,
+	// A fault was called unharmed although it was active during the next fault's outage.
+	"67eee934/search/broken-vote/allowed-no-progress/run": `episodes\[0\]\.outcome\.ending: out until healed, was unharmed`,
 	// A fault that made requests late was called unharmed.
-	"67eee934/search/broken-vote/allowed-no-progress/run": lateRequests,
-	"e8fe484f/scorecard/paxos/faults":                     lateRequests,
+	"e8fe484f/scorecard/paxos/faults": lateRequests,
 	// The resolution included the error bounds of the outages. The rates were divided by the rounded period.
 	"ccfdddda/request-log": `resolution_ms|_ops_s(\.mean)?: 40\.06\d*, was 40$`,
 	"a8b8f981/request-log": `_ops_s(\.mean)?: 12\.73\d*, was 12\.59`,

@@ -47,6 +47,7 @@ func (t *trial) episodes(whole Probes) []Episode {
 		e.LostOps *= t.Scale()
 		e.Failover, e.Detect = t.failover(f, p)
 		e.Outcome = t.outcome(f, p)
+		t.shareOutcome(e, f, p)
 	}
 	for _, f := range t.Spans {
 		if t.InterruptedDuring(f) {

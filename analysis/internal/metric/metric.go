@@ -101,6 +101,7 @@ type Sample struct {
 	Base       float64 // the denominator: requests for an error rate, acknowledged writes for lost writes
 	Resolution float64 // the largest measurement error, in the metric's unit; 0 if negligible
 	Floor      float64 // smaller values are measured as 0
+	Shared     float64 // the longest outage that counts for a later fault, although this one was still active
 	Weak       bool    // a percentile that rests on few independent operations
 	Doubt      string  // the [analysis.Outage].Reason of the longest uncounted gap in Upper, if there is one
 	AtMost     bool    // the estimate is only an upper bound: an availability whose downtime is censored
@@ -224,7 +225,7 @@ var catalog = sync.OnceValue(func() []Metric {
 	all := slices.Concat(columns(), derived(), latencies(), duringFaults(), messages(), holders(), watchers(), transactions(), operations(), redundancy(), measures())
 	for i, m := range all {
 		m.Group = cmp.Or(m.Group, flaws.All)
-		all[i] = m.overShards().overOperations().overMissing().withholding()
+		all[i] = m.overShards().overOperations().withSharedOutages().overMissing().withholding()
 	}
 	return append(all, availabilities(all)...)
 })

@@ -172,7 +172,7 @@ func overviewOf(trials []trialView, of int) *overview {
 			rate.X = last.X
 			t.Tracks = []plot.Track{rate}
 		}
-		if i > 0 && slices.EqualFunc(t.Bands, trials[i-1].Bands, sameBand) {
+		if i > 0 && slices.EqualFunc(slices.Concat(t.Bands...), slices.Concat(trials[i-1].Bands...), sameBand) {
 			t.Bands = nil // the strip above names them
 		}
 		o.Strips = append(o.Strips, t)

@@ -23,9 +23,9 @@ type trialView struct {
 	System, Tint string
 	Trial        string // the name by which charts refer to the trial
 	Status       section.Message
-	Longest      *span    // the trial's longest outage
-	Anchors      []anchor // the targets of the links in a table of faults by systems
-	Bands        []plot.TrackBand
+	Longest      *span              // the trial's longest outage
+	Anchors      []anchor           // the targets of the links in a table of faults by systems
+	Bands        [][]plot.TrackBand // by lane
 	Tracks       []plot.Track
 	Logs         trialLogs
 
@@ -103,7 +103,7 @@ func (g *trialGroup) title(further bool) string {
 
 func trialViewOf(t *analysis.Summary, n int, tint string, steps []plot.Step, scales plot.Scales) trialView {
 	v := trialView{ID: fmt.Sprint("trial-", n), Title: section.TrialName(t), System: oneLine(plot.BaseName(t)), Tint: tint, Trial: oneLine(t.Facts.Trial),
-		Bands: plot.TrackBands(t, steps, scales), Tracks: plot.Tracks(t, steps, scales), trial: t}
+		Bands: view.Lanes(plot.TrackBands(t, steps, scales), placeOfBand), Tracks: plot.Tracks(t, steps, scales), trial: t}
 	for _, e := range view.TypicalInjections(t) {
 		id := faultgrid.Anchor(t, view.Fault{Spec: e.Fault, For: e.For})
 		v.Anchors = append(v.Anchors, anchor{id, span{float64(e.Start) / 1000, float64(min(e.End, e.Until)) / 1000}})
@@ -141,6 +141,8 @@ func trialViewOf(t *analysis.Summary, n int, tint string, steps []plot.Step, sca
 	v.Status.Text = strings.Join(sentences, " ")
 	return v
 }
+
+func placeOfBand(b plot.TrackBand) (from, to float64) { return b.Left / 100, (b.Left + b.Width) / 100 }
 
 // An outage is a full outage, or one of reads or of writes that overlaps no full outage.
 type outage struct {

@@ -125,7 +125,7 @@ func (f *formatter) cell(c section.Cell) Text {
 	if t.Main = f.estimate(v, c.Signed); !v.Present() {
 		return t
 	}
-	t.Tail += coverage(v)
+	t.Tail += sharedOutage(v) + coverage(v)
 	if c.Complement {
 		main, bound := complement(v)
 		t.Main = main
@@ -143,6 +143,17 @@ func (f *formatter) cell(c section.Cell) Text {
 		t.Tail += " (" + s + ")"
 	}
 	return t
+}
+
+// sharedOutage refers to an outage that counts for a later fault.
+func sharedOutage(v view.Value) string {
+	switch {
+	case v.IsShared():
+		return " (shared)"
+	case v.Shared() > 0:
+		return " (+" + Value(view.Exact(v.Unit, v.Shared())) + " shared)"
+	}
+	return ""
 }
 
 // coverage says how many samples a value includes, unless it includes all.
@@ -309,6 +320,9 @@ func legend(cells []section.Cell) (notes []string) {
 	}
 	if has(func(c section.Cell, v view.Value) bool { return cutShort(v) && c.Complement && v.Estimate < 1 }) {
 		notes = append(notes, "≤ An upper bound: an outage had not ended when the measurement did.")
+	}
+	if has(func(_ section.Cell, v view.Value) bool { return v.Shared() > 0 }) {
+		notes = append(notes, "A shared outage happened while this fault and a later one were active. The later fault has it too, and totals count it once.")
 	}
 	if has(func(_ section.Cell, v view.Value) bool { return v.Weak }) {
 		notes = append(notes, "≈ This percentile rests on few requests, or on a few bursts of slow ones.")

@@ -1,7 +1,6 @@
 package section
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -238,7 +237,8 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, s
 		addAffected(in, shown, cells)
 		firstWrites = append(firstWrites, firstWriteCell(in))
 		otherShards = append(otherShards, value(in.Value(downtime.OfOtherShards())))
-		unexplained = unexplained || failedWhileUp(in.Value(metric.ErrorRate.Metric()), cells[0].Value.Estimate/activeTime(in))
+		down := max(cells[0].Value.Estimate, cells[0].Value.Shared())
+		unexplained = unexplained || failedWhileUp(in.Value(metric.ErrorRate.Metric()), down/activeTime(in))
 		return true
 	})
 	t.Inline, t.Columns[t.Keys+1].Spread = true, IntervalOrRange
@@ -383,18 +383,4 @@ func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string
 	if run.Any(func(f *results.Facts) bool { return f.Guarantees.Partitioned }) {
 		t.note(shardNote)
 	}
-}
-
-// longestFaults are the n faults with the longest downtime, in schedule order.
-func longestFaults(run *view.Run, faults []view.Fault, n int) []view.Fault {
-	longest, downtime := map[view.Fault]float64{}, run.DowntimeMetric().Metric()
-	for _, f := range faults {
-		for _, s := range run.Systems {
-			if v := s.Under(f).Value(downtime); v.Present() {
-				longest[f] = max(longest[f], v.Estimate)
-			}
-		}
-	}
-	ranked := slices.SortedStableFunc(slices.Values(faults), func(a, b view.Fault) int { return cmp.Compare(longest[b], longest[a]) })
-	return slices.DeleteFunc(slices.Clone(faults), func(f view.Fault) bool { return !slices.Contains(ranked[:n], f) })
 }

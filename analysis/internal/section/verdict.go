@@ -107,7 +107,7 @@ func costliestRow(run *view.Run, show func(view.Value) string) string {
 	worst, highest := 0, 0.0
 	for r, row := range table.Rows {
 		for _, c := range row.Cells {
-			if c.Outage.Estimate > highest {
+			if c.Outage.Estimate > highest && !c.Outage.IsShared() {
 				worst, highest = r, c.Outage.Estimate
 			}
 		}
@@ -142,6 +142,20 @@ func costliestFault(run *view.Run, show func(view.Value) string) string {
 		subject += "median "
 	}
 	return all.state(subject+downtime.Label, show)
+}
+
+// longestFaults are the n faults with the longest downtime, in schedule order.
+func longestFaults(run *view.Run, faults []view.Fault, n int) []view.Fault {
+	longest, downtime := map[view.Fault]float64{}, run.DowntimeMetric().Metric()
+	for _, f := range faults {
+		for _, s := range run.Systems {
+			if v := s.Under(f).Value(downtime); v.Present() && !v.IsShared() {
+				longest[f] = max(longest[f], v.Estimate)
+			}
+		}
+	}
+	ranked := slices.SortedStableFunc(slices.Values(faults), func(a, b view.Fault) int { return cmp.Compare(longest[b], longest[a]) })
+	return slices.DeleteFunc(slices.Clone(faults), func(f view.Fault) bool { return !slices.Contains(ranked[:n], f) })
 }
 
 // observedDowntime states the downtime of a watch or a log, with the good requests, which also show a partial outage.

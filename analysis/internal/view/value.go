@@ -78,6 +78,19 @@ func (v Value) Unprobed() bool {
 	return v.Censored && slices.ContainsFunc(v.Samples, func(s metric.Sample) bool { return s.Unprobed })
 }
 
+// Shared returns the outage that the median sample shares with a later fault, or 0.
+func (v Value) Shared() float64 {
+	if len(v.Samples) == 0 {
+		return 0
+	}
+	return v.Samples[len(v.Samples)/2].Shared
+}
+
+// IsShared reports whether the value is only that outage, because the fault had no downtime of its own.
+func (v Value) IsShared() bool {
+	return v.Shared() > 0 && v.Shared() == v.Samples[len(v.Samples)/2].Estimate
+}
+
 // Under returns what a value that was measured as 0 is known to be below, or 0 for any other value. A threshold
 // passes only above it.
 func (v Value) Under() float64 {
