@@ -10,7 +10,6 @@ import (
 	"nines/cmd/internal/console"
 	"nines/internal/base/humanize"
 	"nines/internal/base/slicing"
-	"nines/internal/run/assembly"
 )
 
 // A drySplit says how long the slices of a run would take. Its zero value says nothing.
@@ -20,11 +19,13 @@ type drySplit struct {
 	Machines []dryMachines `json:"machines,omitempty"` // without it, for a long run
 	whole    time.Duration
 	groups   int
+	whyEmpty string
 }
 
 type drySlice struct {
 	Slice    slicing.Slice `json:"slice"`
 	Trials   int           `json:"trials"`
+	Searches int           `json:"saturation_searches,omitempty"` // each chooses further trials as it goes
 	Estimate time.Duration `json:"estimate_ns"`
 }
 
@@ -36,47 +37,71 @@ type dryMachines struct {
 // longRun is the duration from which a dry run suggests several machines.
 const longRun = 10 * time.Minute
 
+// A Division is work that slices can divide, for the estimates of a dry run.
+type Division struct {
+	Slice    slicing.Slice // of --slice
+	Groups   int           // the most slices that have any work
+	WhyEmpty string        // a sentence about any further slices
+	// Among returns the runs of each of count slices.
+	Among func(count int) [][]Pending
+}
+
+// Describing returns the options with which a dry run says how long several machines would take.
+func (f Options) Describing(v Division) Options {
+	f.split = v.estimate()
+	return f
+}
+
 // newDrySplit takes the whole plans, and the slice of --slice.
 func newDrySplit(plans []Plan, slice slicing.Slice, jobs Jobs) drySplit {
-	d := drySplit{Slice: slice}
-	for _, r := range PendingOf(plans...) {
-		r.Jobs = jobs
-		d.whole += Duration(r)
-	}
 	unsliceable := func(p Plan) bool { return CheckSliceable(p.Scenario) != nil }
-	if slice.IsZero() && (d.whole < longRun || slices.ContainsFunc(plans, unsliceable)) {
+	if slices.ContainsFunc(plans, unsliceable) {
 		return drySplit{}
 	}
 	groups, weights := groupsOf(plans)
-	d.groups = len(groups)
-	if !slice.IsZero() {
-		d.Slices = estimateSlices(groups, weights, slice.Count, jobs)
+	among := func(count int) [][]Pending {
+		runs := make([][]Pending, count) // by slice and plan
+		for i, index := range slicing.Assign(weights, count) {
+			if runs[index-1] == nil {
+				runs[index-1] = slices.Repeat([]Pending{{Jobs: jobs}}, len(plans))
+			}
+			r := &runs[index-1][groups[i].plan]
+			r.Trials = append(r.Trials, groups[i].trials...)
+		}
+		return runs
+	}
+	return Division{Slice: slice, Groups: len(groups), WhyEmpty: whyEmpty, Among: among}.estimate()
+}
+
+func (v Division) estimate() drySplit {
+	d := drySplit{Slice: v.Slice, whole: longest(v.estimateSlices(1)), groups: v.Groups, whyEmpty: v.WhyEmpty}
+	if !v.Slice.IsZero() {
+		d.Slices = v.estimateSlices(v.Slice.Count)
 		return d
 	}
+	if d.whole < longRun {
+		return drySplit{}
+	}
 	for _, count := range []int{2, 4, 8, 16} {
-		if count = min(count, len(groups)); count > 1 {
-			d.Machines = append(d.Machines, dryMachines{count, longest(estimateSlices(groups, weights, count, jobs))})
+		if count = min(count, v.Groups); count > 1 {
+			d.Machines = append(d.Machines, dryMachines{count, longest(v.estimateSlices(count))})
 		}
 	}
-	d.Machines = slices.Compact(d.Machines)
+	d.Machines = slices.CompactFunc(d.Machines, func(a, b dryMachines) bool { return a.Estimate == b.Estimate })
 	return d
 }
 
 // estimateSlices assumes machines like this one.
-func estimateSlices(groups []trialGroup, weights []time.Duration, count int, jobs Jobs) []drySlice {
-	trials := make([]map[int][]assembly.Trial, count) // by slice and plan
-	for i, index := range slicing.Assign(weights, count) {
-		if trials[index-1] == nil {
-			trials[index-1] = map[int][]assembly.Trial{}
-		}
-		trials[index-1][groups[i].plan] = append(trials[index-1][groups[i].plan], groups[i].trials...)
-	}
+func (v Division) estimateSlices(count int) []drySlice {
 	all := make([]drySlice, count)
-	for i := range all {
-		all[i].Slice = slicing.Slice{Index: i + 1, Count: count}
-		for _, ofPlan := range trials[i] {
-			all[i].Trials += len(ofPlan)
-			all[i].Estimate += Duration(Pending{Trials: ofPlan, Jobs: jobs})
+	for i, runs := range v.Among(count) {
+		all[i] = drySlice{Slice: slicing.Slice{Index: i + 1, Count: count}, Estimate: Duration(runs...)}
+		for _, r := range runs {
+			if r.Search != nil {
+				all[i].Searches++
+			} else {
+				all[i].Trials += len(r.Trials)
+			}
 		}
 	}
 	return all
@@ -107,10 +132,14 @@ func (d *drySplit) print(w io.Writer) {
 		if s.Slice == d.Slice {
 			mark = " (this one)"
 		}
-		fmt.Fprintf(w, "  Slice %s: %s, about %s%s\n", s.Slice, humanize.Count(s.Trials, "trial"), console.Estimate(s.Estimate), mark)
+		work := humanize.Count(s.Trials, "trial")
+		if s.Searches > 0 {
+			work += " and the maximum throughput of " + humanize.Count(s.Searches, "system")
+		}
+		fmt.Fprintf(w, "  Slice %s: %s, about %s%s\n", s.Slice, work, console.Estimate(s.Estimate), mark)
 	}
 	if d.groups < len(d.Slices) {
-		fmt.Fprintf(w, "  The other slices are empty. %s\n", whyEmpty)
+		fmt.Fprintf(w, "  The other slices are empty. %s\n", d.whyEmpty)
 	}
 }
 

@@ -79,10 +79,10 @@ func runPlans(ctx context.Context, t console.Terminal, o runner.Options, plans [
 			return err
 		}
 	}
+	if o.DryRun {
+		o = o.Describing(division(groups, card.Slice))
+	}
 	if err := reviewScorecard(ctx, t, o, restrict(plans, own)); err != nil {
-		if o.DryRun && isStatus(err) && !o.Output.JSON && !o.Output.Quiet {
-			printMachines(t.Out, groups, card.Slice)
-		}
 		return err
 	}
 	if !card.Slice.IsZero() {

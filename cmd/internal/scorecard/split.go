@@ -3,13 +3,10 @@ package scorecard
 import (
 	"crypto/sha256"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
-	"nines/cmd/internal/console"
 	"nines/cmd/internal/runner"
-	"nines/internal/base/humanize"
 	"nines/internal/base/slicing"
 	"nines/internal/comparison/scorecard"
 )
@@ -71,32 +68,18 @@ func assign(groups []*group, count int) []int {
 	return slicing.Assign(weights, count)
 }
 
-// longestSlice estimates how long count machines like this one would take.
-func longestSlice(groups []*group, count int) time.Duration {
-	loads := make([]time.Duration, count)
+func pendingBySlice(groups []*group, count int) [][]runner.Pending {
+	runs := make([][]runner.Pending, count)
 	for i, index := range assign(groups, count) {
-		loads[index-1] += runner.Duration(groups[i].pending...)
+		runs[index-1] = append(runs[index-1], groups[i].pending...)
 	}
-	return slices.Max(loads)
+	return runs
 }
 
-// printMachines ends a dry run with how long several machines would take.
-func printMachines(w io.Writer, groups []*group, slice slicing.Slice) {
-	if !slice.IsZero() {
-		fmt.Fprintf(w, "This is slice %s. The longest slice takes about %s, and one machine would take about %s.\n",
-			slice, console.Estimate(longestSlice(groups, slice.Count)), console.Estimate(longestSlice(groups, 1)))
-		return
-	}
-	var times []string
-	shortest := longestSlice(groups, 1)
-	for _, count := range []int{2, 3, 4, 6, 8, 16} {
-		if d := longestSlice(groups, count); console.Estimate(d) != console.Estimate(shortest) {
-			shortest = d
-			times = append(times, fmt.Sprintf("%s on %d", console.Estimate(d), count))
-		}
-	}
-	if times != nil {
-		fmt.Fprintf(w, "With --slice, about %s machines like this one.\n", humanize.All(times))
+func division(groups []*group, slice slicing.Slice) runner.Division {
+	return runner.Division{
+		Slice: slice, Groups: len(groups), WhyEmpty: "There are more slices than groups of steps that must share a machine.",
+		Among: func(count int) [][]runner.Pending { return pendingBySlice(groups, count) },
 	}
 }
 

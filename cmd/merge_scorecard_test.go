@@ -1,0 +1,60 @@
+package cmd
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/exit"
+	"nines/internal/comparison/scorecard"
+	"nines/internal/test/testenv"
+)
+
+func TestSlicesOfAScorecard(t *testing.T) {
+	testenv.Slow(t)
+	t.Parallel()
+	dir := t.TempDir()
+	command := strings.Fields("scorecard --quick --systems paxos,raft,2pc --set faults[0].episodes=1 --set faults[0].for=4s")
+	whole := filepath.Join(dir, "whole")
+	_, _, code := nines(t, append(command, "--out", whole)...)
+	wantWhole := func(merged string) {
+		for _, file := range []string{scorecard.SystemsCSV, scorecard.FaultsCSV} {
+			want, err := os.ReadFile(filepath.Join(whole, file))
+			if got, _ := os.ReadFile(filepath.Join(merged, file)); err != nil || string(got) != string(want) {
+				t.Errorf("%s of %s (%v):\n%s\nwant:\n%s", file, merged, err, got, want)
+			}
+		}
+	}
+
+	root, merged := filepath.Join(dir, "slices"), filepath.Join(dir, "merged")
+	exitsWith(t, exit.OK, sliceOf(command, root, 1, 4)...)
+	interruptAt(t, "trials in virtual time", sliceOf(command, root, 2, 4)...)
+	printed := mergeUnchanged(t, exit.Invalid, root, merged)
+	if !strings.Contains(printed, "Slices 3/4, 4/4 are missing. Slice 2/4 did not finish. There are no results for raft and 2pc.") {
+		t.Errorf("want the gaps in: %s", printed)
+	}
+	exitsWith(t, exit.Usage, sliceOf(append(command, "--seed", "7"), root, 2, 4)...)
+	for index := 1; index <= 4; index++ { // one has finished, one is continued, one is new, and one is empty
+		exitsWith(t, exit.OK, sliceOf(command, root, index, 4)...)
+	}
+	if pages, _ := filepath.Glob(filepath.Join(root, "*", scorecard.PageFile)); pages != nil {
+		t.Errorf("slices have pages of their own: %v", pages)
+	}
+	mergeUnchanged(t, code, root, merged)
+	if err := os.RemoveAll(root); err != nil {
+		t.Fatal(err)
+	}
+	exitsWith(t, code, "report", merged)
+	wantWhole(merged)
+
+	for count := 1; count <= testenv.Seeds(0, 7); count++ {
+		root, merged := filepath.Join(dir, fmt.Sprint("slices-", count)), filepath.Join(dir, fmt.Sprint("merged-", count))
+		for index := 1; index <= count; index++ {
+			exitsWith(t, exit.OK, sliceOf(command, root, index, count)...)
+		}
+		mergeUnchanged(t, code, root, merged)
+		wantWhole(merged)
+	}
+}
