@@ -22,22 +22,22 @@ func Joinable() []System {
 
 // ClientsOnly returns the systems that nines can measure as an existing cluster, but cannot start.
 func ClientsOnly() []System {
-	mysql := System{
-		Name: "mysql", Aliases: []string{"mariadb"},
-		About: "An existing MySQL, MariaDB or Galera cluster, through go-sql-driver/mysql",
+	mariadb := System{ // not an alias of mysql, which would start another product under this name
+		Name:  "mariadb",
+		About: "An existing MariaDB cluster, through go-sql-driver/mysql",
 		Prepare: func(map[string]string) (Prepared, error) {
-			return Prepared{}, errors.New("nines does not start MySQL: add --endpoints, or use the system galera or a system file")
+			return Prepared{}, errors.New("nines starts MariaDB only with Galera: add --endpoints, or use the system galera or a system file")
 		},
 	}
-	return []System{withPodFaults(withProductClient(mysql))}
+	return []System{withPodFaults(withProductClient(mariadb))}
 }
 
-// withProductClient adds a client for existing clusters to the built-in MySQL, Galera, MongoDB and
+// withProductClient adds a client for existing clusters to the built-in MySQL, MariaDB, Galera, MongoDB and
 // RabbitMQ systems. Only the endpoints and the environment configure that client, because the client section and
 // the guarantees in the system file describe the cluster that nines starts.
 func withProductClient(s System) System {
 	switch s.Name {
-	case "mysql", "galera": // at any level below serializable, InnoDB prevents only the anomalies of read committed
+	case "mysql", "mariadb", "galera": // at any level below serializable, InnoDB prevents only the anomalies of read committed
 		return withExistingDatabase(s, "read-committed", mysqlclient.Join)
 	case "mongodb": // transactions are isolated only with the write concern majority, which a connection string may lack
 		return withExistingDatabase(s, results.NotGuaranteed, mongoclient.Join)

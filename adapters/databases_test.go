@@ -31,7 +31,11 @@ func TestDatabaseGuaranteesFollowSettings(t *testing.T) {
 		{"galera", nil, false, results.DurableOnPowerLoss},
 		{"galera", settings{"wsrep_sync_wait": "1"}, true, results.DurableOnPowerLoss},
 		{"galera", settings{"wsrep_sync_wait": "2"}, false, results.DurableOnPowerLoss},
+		{"mysql", nil, false, results.DurableOnPowerLoss},
+		{"mysql", settings{"consistency": "BEFORE"}, true, results.DurableOnPowerLoss},
+		{"mysql", settings{"consistency": "AFTER"}, false, results.DurableOnPowerLoss},
 		{"mysql", settings{"endpoints": "127.0.0.1:1"}, false, results.DurableNever},
+		{"mariadb", settings{"endpoints": "127.0.0.1:1"}, false, results.DurableNever},
 	} {
 		s, err := adapters.Lookup(c.system)
 		if err != nil {

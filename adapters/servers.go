@@ -73,7 +73,7 @@ func checkEndpoints(text string, nodes int) error {
 
 // systemsOf lists the systems that accept each product's connection strings.
 var systemsOf = map[string][]string{
-	"postgresql": {"patroni"}, "redis": {"redis", "valkey", "redis-cluster", "valkey-cluster"}, "mysql": {"mysql", "galera"}, "mongodb": {"mongodb"}, "amqp": {"amqp"},
+	"postgresql": {"patroni"}, "redis": {"redis", "valkey", "redis-cluster", "valkey-cluster"}, "mysql": {"mysql", "mariadb", "galera"}, "mongodb": {"mongodb"}, "amqp": {"amqp"},
 }
 
 // checkConnStrings rejects endpoints that are connection strings of another product.

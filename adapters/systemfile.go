@@ -123,7 +123,7 @@ func fileSystem(f *sysfile.File) System {
 		Caps:      (serverCaps() | chaos.CanTransfer | chaos.CanMember | chaos.CanRun) &^ f.Lacks(),
 		Settings:  []Setting{{Name: "binary", Default: "", About: "Path to the " + f.Program() + " binary or its directory. Defaults to the one on PATH"}},
 		Prepare:   func(settings map[string]string) (Prepared, error) { return prepareFile(f, settings) },
-		Program:   &server.Program{Name: f.Program(), Off: "/usr/sbin/" + f.Program(), Ask: f.VersionCommand()},
+		Program:   &server.Program{Name: f.Program(), Off: "/usr/sbin/" + f.Program(), Ask: f.VersionCommand(), Not: string(f.Namesake)},
 		driver: driver{
 			file: f, remote: !f.IsMaelstrom(),
 			launch: func(l Launch) (server.Server, error) { return f.NewServer(l.Settings, l.Secret, nil) },

@@ -29,6 +29,7 @@ var shortTimeouts = map[string]struct {
 	"valkey":    {"config: {sentinel: {down-after-milliseconds: 2000, failover-timeout: 3000}}", "failover-timeout mymaster 3000", 25 * time.Second},
 	"mongodb":   {"election_timeout_ms: 2000, args: --oplogSize 50", "--oplogSize 50", 9 * time.Second},
 	"galera":    {"config: max_connections=120", "max_connections=120", 20 * time.Second},
+	"mysql":     {"config: group_replication_member_expel_timeout=0", "group_replication_member_expel_timeout=0", 15 * time.Second},
 	"nats":      {"config: {max_payload: 2MB}", `"max_payload": 2097152`, 40 * time.Second},
 	"patroni":   {"route: haproxy, connect_timeout: 2s, config: {ttl: 20, loop_wait: 1, retry_timeout: 3, failsafe_mode: true}", `"failsafe_mode": true`, 40 * time.Second},
 	"zookeeper": {"session: 10s, config: tickTime=500, args: -Xmx256m", "-Xmx256m", 20 * time.Second},

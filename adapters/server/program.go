@@ -27,7 +27,7 @@ type Program struct {
 	Debian string // the Debian package
 	Off    string // a glob for its location outside the PATH; the last match wins
 	Ask    string // the argument that prints its version, by default --version, or a command line of several words
-	Not    string // another system whose binary has the same name and identifies itself in its version output
+	Not    string // another product with a binary of the same name, which is a link to its own or names it in its version
 }
 
 // Check returns an error if a version of the binary is too old.
@@ -76,15 +76,9 @@ func (p *Program) Find(binary, version string) (string, error) {
 		return path, nil
 	}
 	if version == "" {
-		off, _ := filepath.Glob(p.Off) // the pattern is valid
-		slices.Reverse(off)
-		for _, name := range append([]string{p.Name}, off...) {
-			if path, err := exec.LookPath(name); err == nil {
-				return filepath.Abs(path)
-			}
-		}
-		if p.Module == "" {
-			return "", fmt.Errorf("%s is not on the PATH: install it (Debian: apt-get install %s), or set binary to its path", p.Name, p.Debian)
+		path, err := p.findInstalled()
+		if err == nil || p.Module == "" {
+			return path, err
 		}
 		version = p.Usual
 	}
@@ -96,6 +90,22 @@ func (p *Program) Find(binary, version string) (string, error) {
 		return "", fmt.Errorf("%s %s has not been built yet: %w", p.Name, version, os.ErrNotExist)
 	}
 	return path, nil
+}
+
+// findInstalled looks for the binary on the PATH, and then in its usual place outside it.
+func (p *Program) findInstalled() (string, error) {
+	off, _ := filepath.Glob(p.Off) // the pattern is valid
+	slices.Reverse(off)
+	onPath := command.InDirectories(p.Name, filepath.SplitList(os.Getenv("PATH")))
+	path, err := command.Namesake(p.Not).Find(append(onPath, off...))
+	if err == nil {
+		return filepath.Abs(path)
+	}
+	install := "install it"
+	if p.Debian != "" {
+		install += " (Debian: apt-get install " + p.Debian + ")"
+	}
+	return "", fmt.Errorf("%w: %s, or set binary to its path", command.NotOnPath(p.Name, err), install)
 }
 
 // cachePath returns the path at which a built version is stored.
@@ -189,8 +199,8 @@ func (p *Program) Version(ctx context.Context, path string) (string, error) {
 
 // parseVersion extracts the version from the binary's version output.
 func (p *Program) parseVersion(text string) (string, error) {
-	if p.Not != "" && strings.HasPrefix(strings.ToLower(text), p.Not) {
-		return "", fmt.Errorf("this is %s: want system: %[1]s", p.Not)
+	if err := command.Namesake(p.Not).CheckVersion(p.Name, text); err != nil {
+		return "", err
 	}
 	if v := versionPattern.FindString(text); v != "" {
 		return "v" + v, nil

@@ -34,7 +34,7 @@ func builtinCatalog() Catalog {
 	}
 	const real = chaos.CanLink | chaos.CanLead | chaos.CanCrash | chaos.CanStop | chaos.CanPause | chaos.CanKill | chaos.CanDisk | chaos.CanTransfer | chaos.CanHostDown |
 		chaos.CanMoveSlots
-	servers := []string{"etcd", "nats", "redis", "valkey", "patroni", "pg2pc", "zookeeper", "mongodb", "galera", "rabbitmq"}
+	servers := []string{"etcd", "nats", "redis", "valkey", "patroni", "pg2pc", "zookeeper", "mongodb", "galera", "mysql", "rabbitmq"}
 	for _, name := range servers {
 		cat.Systems = append(cat.Systems, SystemEntry{Name: name, Txns: name == "pg2pc", Broker: name == "nats" || name == "rabbitmq",
 			Caps: real, Host: "cell", Settings: []string{"version", "upgrade-to", "sync", "append-only", "route", "replication"},

@@ -189,7 +189,7 @@ func TestEveryClientIsTested(t *testing.T) {
 			want = append(want, protocol+"-file")
 		}
 	}
-	sameClient := map[string]string{"valkey": "redis", "galera": "mysql"}
+	sameClient := map[string]string{"valkey": "redis", "galera": "mysql", "mariadb": "mysql"}
 	sameClient["valkey-cluster"] = "redis-cluster"
 	for _, s := range adapters.Servers() {
 		if s.Name == "mongodb-sharded" { // it has the sessions of mongodb-file

@@ -17,6 +17,7 @@ import (
 
 	"nines/adapters/internal/native"
 	"nines/adapters/internal/wire"
+	"nines/internal/base/command"
 )
 
 // A File is a parsed system file.
@@ -26,8 +27,9 @@ type File struct {
 	Text []byte
 
 	Name, Description string
-	Version           Command // prints the server's version; may be empty
-	Install           string  // how to install a missing binary
+	Version           Command          // prints the server's version; may be empty
+	Install           string           // how to install a missing binary
+	Namesake          command.Namesake // another product whose binaries have the same names
 	Settings          []Setting
 	Env               map[string]Template // the environment of all commands
 	Unprivileged      bool                // commands must not run as root

@@ -37,6 +37,9 @@ func (s *Server) Inspect(ctx context.Context) error {
 		if err != nil {
 			return s.file.Version.At.errorf("version: %s on node %s: %w%s", s.file.Version.Text, n.place.Name, err, excerpt(output))
 		}
+		if err := s.file.Namesake.CheckVersion(s.file.Program(), output); err != nil {
+			return fmt.Errorf("node %s: %w", n.place.Name, err)
+		}
 		version, _, _ := strings.Cut(strings.TrimSpace(output), "\n")
 		if number := versionNumber.FindString(output); number != "" {
 			version = "v" + number

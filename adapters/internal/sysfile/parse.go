@@ -113,6 +113,7 @@ func (r *reader) file(f *File, root *yaml.Node) {
 		field{"settings", func(n *yaml.Node) { r.readSettings(f, n) }}, // must precede all templates
 		field{"version", r.command(&f.Version, nodeFields())},
 		field{"install", func(n *yaml.Node) { f.Install = r.Text(n) }},
+		field{"conflicts_with", r.name((*string)(&f.Namesake))},
 		field{"user", func(n *yaml.Node) { f.Unprivileged = r.oneOf(n, "user", "root", "unprivileged") == "unprivileged" }},
 		field{"env", r.templates(&f.Env, "env", nodeFields())},
 		field{"files", func(n *yaml.Node) { f.Files = r.files(n, nodeFields(), nil) }},

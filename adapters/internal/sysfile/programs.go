@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"nines/adapters/host"
+	"nines/internal/base/command"
 )
 
 // Program returns the name of the binary that the first process runs, which the binary setting replaces.
@@ -37,6 +38,9 @@ func (f *File) newLocator(settings map[string]string, remote bool) (l locator, e
 		l.program = f.replacedBy(given)
 		if l.binary, err = host.Program(given, l.program); err != nil {
 			return l, fmt.Errorf("binary: %w; remove the setting to use the %s on the PATH", err, f.Program())
+		}
+		if _, err := f.Namesake.Find([]string{l.binary}); err != nil {
+			return l, fmt.Errorf("binary: %w: want the %s of %s", err, l.program, f.Name)
 		}
 	}
 	return l, nil
@@ -146,32 +150,26 @@ func (l locator) provide(p *host.Process, i int, file string) error {
 
 // find returns the absolute path of a binary. It looks beside the one that the binary setting selects, on
 // the PATH that the command gets, and in the directories for daemons, which ordinary users do not have on
-// their PATH.
+// their PATH. It skips the binaries of the file's namesake.
 func (l locator) find(name string, env []string) (string, error) {
-	candidates := []string{name}
-	if !filepath.IsAbs(name) {
-		search := os.Getenv("PATH")
-		for _, entry := range env {
-			if own, ok := strings.CutPrefix(entry, "PATH="); ok {
-				search = own
-			}
-		}
-		candidates = nil
-		for _, dir := range slices.Concat([]string{filepath.Dir(l.binary)}, filepath.SplitList(search), []string{"/usr/local/sbin", "/usr/sbin"}) {
-			if filepath.IsAbs(dir) {
-				candidates = append(candidates, filepath.Join(dir, name))
-			}
-		}
-	}
-	for _, file := range candidates {
-		if _, err := exec.LookPath(file); err == nil {
-			return file, nil
-		}
-	}
 	if filepath.IsAbs(name) {
-		return "", l.file.withInstallHint(fmt.Errorf("%s is not an executable file", name))
+		if _, err := exec.LookPath(name); err != nil {
+			return "", l.file.withInstallHint(fmt.Errorf("%s is not an executable file", name))
+		}
+		return name, nil
 	}
-	return "", l.file.withInstallHint(fmt.Errorf("%s is not on the PATH", name))
+	search := os.Getenv("PATH")
+	for _, entry := range env {
+		if own, ok := strings.CutPrefix(entry, "PATH="); ok {
+			search = own
+		}
+	}
+	dirs := slices.Concat([]string{filepath.Dir(l.binary)}, filepath.SplitList(search), []string{"/usr/local/sbin", "/usr/sbin"})
+	file, err := l.file.Namesake.Find(command.InDirectories(name, dirs))
+	if err != nil {
+		return "", l.file.withInstallHint(command.NotOnPath(name, err))
+	}
+	return file, nil
 }
 
 func (f *File) withInstallHint(err error) error {

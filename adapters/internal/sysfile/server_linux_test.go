@@ -208,6 +208,7 @@ func TestStartErrors(t *testing.T) {
 		"setup":      {fake(short + "setup: [sleep 60]\n"), []string{"sleep 60", "10s"}},
 		"setup hang": {fake(short + "setup: [\"sh -c 'mkdir tried && exit 3; exec sleep 60'\"]\n"), []string{"exit status 3"}},
 		"slow check": {fake(short + "health: {get: /hang}\n"), []string{"400ms", "10s"}},
+		"namesake":   {fake("conflicts_with: Fake\n"), []string{"n1: ", "Fake's"}},
 		"missing":    {process("no-such-database"), []string{"no-such-database", "get db"}},
 	} {
 		all.Go(func() {

@@ -1,5 +1,5 @@
 name: degraded-leader
-description: The seven products of failover-table with a leader that keeps running. Its disk stalls, its fsyncs are slow, it receives nothing, or it loses packets. It has 64 trials of 3 minutes, so use --jobs auto.
+description: The eight products of failover-table with a leader that keeps running. Its disk stalls, its fsyncs are slow, it receives nothing, or it loses packets. It has 72 trials of 3 minutes, so use --jobs auto.
 # The systems and the load are those of failover-table. Each cell has six injections, in two clusters.
 systems:
   - etcd
@@ -10,6 +10,7 @@ systems:
   - {system: patroni, label: patroni-sync, replication: synchronous, route: nodes}
   - mongodb
   - galera
+  - mysql
 nodes: 3
 repeat: 2
 matrix:

@@ -1,5 +1,5 @@
 name: failover-table
-description: Write downtime and lost writes of seven products at their defaults. They are etcd, ZooKeeper, NATS, Valkey, Patroni, MongoDB and Galera. It has 192 trials, so use --jobs auto.
+description: Write downtime and lost writes of eight products at their defaults. They are etcd, ZooKeeper, NATS, Valkey, Patroni, MongoDB, Galera and MySQL. It has 216 trials, so use --jobs auto.
 # Every injection gets a fresh cluster, and is healed 2 s after the other nodes accept writes again. Six
 # are the fewest that give a 95% confidence interval. The servers are those on the PATH.
 systems:
@@ -12,6 +12,7 @@ systems:
   - {system: patroni, label: patroni-sync, replication: synchronous, route: nodes}
   - mongodb
   - galera
+  - mysql
 nodes: 3
 repeat: 6
 matrix:

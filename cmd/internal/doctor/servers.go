@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os/exec"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"nines/adapters"
 	"nines/adapters/server/route"
+	"nines/internal/base/command"
 	"nines/internal/base/shellword"
 )
 
@@ -41,6 +43,9 @@ func server(ctx context.Context, s *adapters.System) Check {
 	path, err := p.Find("", "")
 	if err != nil {
 		c.Detail = p.Name + " is not on PATH"
+		if other, ok := errors.AsType[*command.NamesakeError](err); ok {
+			c.Detail += ": " + other.Error()
+		}
 		if _, err := exec.LookPath("go"); err == nil && p.Module != "" {
 			c.Status, c.Detail = Warning, c.Detail+"; the first run will download and build "+p.Usual
 		}

@@ -33,8 +33,8 @@ func TestNoServerIsStarted(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []string{
-		"etcd --version", "mariadbd --version", "mongod --version", "nats-server --version", "patroni --version", "postgres --version",
-		"rabbitmqctl version", "redis-server --version", "valkey-server --version", "zkServer.sh version",
+		"etcd --version", "mariadbd --version", "mongod --version", "mysqld --version", "nats-server --version", "patroni --version",
+		"postgres --version", "rabbitmqctl version", "redis-server --version", "valkey-server --version", "zkServer.sh version",
 	}
 	got := slices.Compact(strings.Split(strings.TrimSpace(string(text)), "\n")) // some systems share a binary
 	if !slices.Equal(got, want) {

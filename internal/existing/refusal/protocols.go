@@ -31,7 +31,7 @@ func Lookup(name string) *Protocol { return protocols[name] }
 var protocols = map[string]*Protocol{
 	"redis-cluster": redis("REDISCLI_AUTH"), "valkey-cluster": redis("VALKEYCLI_AUTH or REDISCLI_AUTH"),
 	"etcd": etcd, "redis": redis("REDISCLI_AUTH"), "valkey": redis("VALKEYCLI_AUTH or REDISCLI_AUTH"), "patroni": postgres, "postgres": postgres,
-	"mysql": mysql, "galera": mysql, "mongodb": mongodb, "nats": nats, "zookeeper": zookeeper, "http": HTTP,
+	"mysql": mysql, "mariadb": mysql, "galera": mysql, "mongodb": mongodb, "nats": nats, "zookeeper": zookeeper, "http": HTTP,
 	"amqp": amqp, "rabbitmq": amqp,
 }
 

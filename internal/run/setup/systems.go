@@ -25,7 +25,7 @@ const UpgradeTo = "upgrade-to"
 // ServerNames returns the names of the built-in real servers, for packages that must not import them.
 func ServerNames() []string {
 	return []string{
-		"etcd", "galera", "mongodb", "mongodb-sharded", "nats", "patroni", "pg2pc", "rabbitmq",
+		"etcd", "galera", "mongodb", "mongodb-sharded", "mysql", "nats", "patroni", "pg2pc", "rabbitmq",
 		"redis", "redis-cluster", "valkey", "valkey-cluster", "zookeeper",
 	}
 }

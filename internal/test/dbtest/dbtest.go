@@ -1,6 +1,6 @@
 //go:build unix
 
-// Package dbtest starts single MariaDB, MongoDB and RabbitMQ servers on loopback, for tests.
+// Package dbtest starts MariaDB, MySQL, MongoDB and RabbitMQ servers on loopback, for tests.
 package dbtest
 
 import (

@@ -40,7 +40,7 @@ type part struct {
 }
 
 func parts() []part {
-	products := []string{"etcd", "zookeeper", "nats", "valkey", "patroni", "mongodb", "galera"}
+	products := []string{"etcd", "zookeeper", "nats", "valkey", "patroni", "mongodb", "galera", "mysql"}
 	return []part{
 		{
 			name:  "balance",
