@@ -51,7 +51,7 @@ func compareWithMySQL(t *testing.T, client, fault string) {
 	script := exec.Command("testdata/mysql-outage.sh", client, "45") // it covers the whole load
 	script.Env = append(script.Environ(), "MYSQL_PWD="+password)
 	script.Stdout = &printed
-	text := fmt.Sprintf("{systems: [mysql], duration: 36s, warmup: 1s, settle: 4m, links: none, load: {rate: 20}, probes: {rate: 10}, "+
+	text := fmt.Sprintf("{systems: [mysql], duration: 36s, warmup: 1s, settle: 4m, links: none, load: {rate: 20}, probes: {rate: 10, once: on}, "+
 		"workload: {name: ycsb-f, keys: 20}, faults: [{at: 4s, for: 30s, fault: '%s'}]}", fault)
 	s := servertest.Trial(t, text, func(w host.World) (bench.Cluster, error) {
 		w.Site = servertest.Sandbox(t, w.Nodes...)

@@ -40,7 +40,8 @@ func TestWatchMySQLGroup(t *testing.T) {
 	} {
 		createUser(c.user, "identified by 'first-login' require "+c.requires)
 		dir := filepath.Join(t.TempDir(), "run")
-		out, errs, code := ninesWithEnv(t, []string{"MYSQL_PWD=first-login"}, "watch", endpoints(c.user)+c.parameters, "--for", "2s", "--out", dir)
+		out, errs, code := ninesWithEnv(t, []string{"MYSQL_PWD=first-login"},
+			"watch", "mysql", "--endpoints", endpoints(c.user)+c.parameters, "--for", "2s", "--out", dir)
 		clitest.WantCompleted(t, dir, code, out+errs, tooShortForP99)
 		wantMySQLPrimaries(t, readWatch(t, dir), "n3")
 		wantNoMySQLErrors(t, group, c.user)

@@ -8,7 +8,7 @@ conflicts_with: MariaDB
 settings:
   consistency: BEFORE_ON_PRIMARY_FAILOVER # group_replication_consistency. With BEFORE, a read waits for all earlier commits of the group
   expel_timeout: 5 # group_replication_member_expel_timeout: the seconds for which a member is suspected, after 5 s of silence, before it is expelled
-  reads: primary # Which node serves reads: primary or any (may be stale)
+  reads: "" # Which node serves reads: primary (the default) or any (may be stale)
 
 user: unprivileged
 start_timeout: 4m

@@ -61,7 +61,7 @@ func TestDetails(t *testing.T) {
 	for _, c := range []struct{ topic, name, lists string }{
 		{"systems", "etcd", "sandbox, endpoints, ssh, kubernetes"},
 		{"systems", "patroni", "ttl: 30s"},
-		{"workloads", "bank", "etcd, galera, mongodb, mongodb-sharded, patroni, pg2pc"},
+		{"workloads", "bank", "etcd, galera, mongodb, mongodb-sharded, mysql, patroni, pg2pc"},
 		{"workloads", "append", "micros: 8"},
 		{"policies", "retry", "tries=3"},
 		{"faults", "kill(leader)", "kill"},
