@@ -54,8 +54,8 @@ func TestWatchMySQLGroup(t *testing.T) {
 	awaitMySQLWrites(t, group[1])
 	r := p.end(t, tooShortForP99)
 	wantMySQLPrimaries(t, r, "n3", "n2")
-	if !checkPassed(&r.Summary, "durability") {
-		t.Errorf("the checks are %+v, want no lost write", r.Checks)
+	if r.Writes == nil || r.Writes.Lost > 0 {
+		t.Errorf("the writes are %+v, want none lost", r.Writes)
 	}
 	if left := group[1].Root.Must(t, "show tables from shop"); left != "" {
 		t.Errorf("the watches left the tables %q", left)

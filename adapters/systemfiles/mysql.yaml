@@ -25,11 +25,13 @@ files:
     grant select on performance_schema.* to nines;
     grant group_replication_admin, replication_slave_admin, system_variables_admin on *.* to nines;
   # The last value of an option counts: first the defaults, then the scenario's config, then what nines controls.
+  # A blocked statement keeps its thread after its client has timed out, so the load would use up the default max_connections.
   # With super_read_only, a node accepts no write unless the group has made it the primary.
   my.cnf: |
     [mysqld]
     group_replication_consistency={{.Settings.consistency}}
     group_replication_member_expel_timeout={{.Settings.expel_timeout}}
+    max_connections=2000
     {{.Config}}
     [mysqld]
     datadir="{{.Dir}}/data"
