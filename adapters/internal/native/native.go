@@ -5,6 +5,11 @@
 // scripts. A [Format] removes the options that nines must control and reports them. It also
 // reports the options that nines has a named setting for, so that results describe what really ran.
 //
+// Text such as a log format is kept, and so are search paths. Plugins of MySQL and MariaDB are kept unless their
+// settings are controlled. Their binary log moves to the node's directory, and Patroni's dynamic settings move to
+// bootstrap.dcs. PostgreSQL does not start without its preloaded libraries and its locales, so those that this machine
+// lacks are removed and listed. For Patroni's initdb, the locale C replaces a missing one.
+//
 // In the options of a system file, the flag --set name=value is also the option set.name. The syntaxes have these
 // rules:
 //

@@ -2,6 +2,9 @@
 // also runs a member of the etcd cluster in which Patroni keeps its leader lock. The client is in
 // package patroniclient.
 //
+// Failovers in quick succession can promote a node that was running pg_rewind, with a timeline ID that is
+// already in use. Two logs then have the same "selected new timeline ID", and the replicas diverge.
+//
 // This package is an implementation detail of nines. Its API remains compatible.
 package patroni
 

@@ -43,7 +43,8 @@ func hasNumber(err error, numbers ...uint16) bool {
 // outcome is unknown. That includes 1180 (an error during the commit), 1053 (a shutdown) and 1317 (an
 // interruption), which may arrive after the transaction was replicated. It also includes 3101: Group
 // Replication returns it for a failed certification, but also for every transaction that is waiting for its
-// certification when the member leaves the group, and the majority may commit those.
+// certification when the member leaves the group, and the majority may commit those. Such a transaction can
+// also get 3100 (a replication hook failed).
 //
 // 1213 is definite even in reply to a commit. It is how Galera reports every conflict, and it tells the
 // application to retry. Galera also returns it if the node loses the group while a replicated transaction is
