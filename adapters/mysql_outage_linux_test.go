@@ -30,7 +30,7 @@ func TestOutageAsMySQLSeesIt(t *testing.T) {
 			t.Run(fmt.Sprint(fault, "-", round+1), func(t *testing.T) {
 				t.Parallel()
 				if enterSandbox(t) {
-					compareWithMySQL(t, client, fault+"(leader)")
+					compareWithMySQL(t, client, fault+"(n1)") // the first primary, even if its status is late
 				}
 			})
 		}
