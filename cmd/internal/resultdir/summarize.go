@@ -64,6 +64,9 @@ func binaryID() string {
 	return fmt.Sprintf("%d bytes with ID %s", f.Size(), id)
 }
 
+// manyTrials is the number of summaries, of about 100 kB each, from which [GCPercent] would cost too much memory.
+const manyTrials = 200
+
 // SummarizeAll analyses the trials, reusing summaries that this build wrote. It uses one worker for
 // every two CPUs, because each analysis is itself concurrent and holds its trial in memory. Long trials,
 // which take gigabytes, are analysed one at a time.
@@ -74,7 +77,7 @@ func SummarizeAll(ctx context.Context, dirs []string) ([]analysis.Summary, error
 		next    atomic.Int64
 		alone   sync.Mutex
 	)
-	if !slices.ContainsFunc(dirs, isLarge) {
+	if len(dirs) <= manyTrials && !slices.ContainsFunc(dirs, isLarge) {
 		defer debug.SetGCPercent(debug.SetGCPercent(GCPercent))
 	}
 	by := binaryID()
