@@ -32,15 +32,16 @@ func (m *Manifest) Incomplete() string {
 			unfinished = append(unfinished, s.Slice.String())
 		}
 	}
-	for i, names := range [][]string{missing, unfinished} {
-		switch state := []string{"missing", "incomplete"}[i]; len(names) {
-		case 0:
-		case 1:
-			parts = append(parts, "slice "+names[0]+" is "+state)
-		default:
-			parts = append(parts, "slices "+humanize.All(names)+" are "+state)
+	say := func(names []string, one, several string) {
+		switch {
+		case len(names) == 1:
+			parts = append(parts, "slice "+names[0]+" "+one)
+		case len(names) > 1:
+			parts = append(parts, "slices "+humanize.All(names)+" "+several)
 		}
 	}
+	say(missing, "is missing", "are missing")
+	say(unfinished, "did not finish", "did not finish")
 	if parts == nil {
 		return ""
 	}

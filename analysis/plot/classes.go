@@ -47,11 +47,13 @@ func Classes(set episodes.Set) []FaultClass {
 func GroupSystem(all []analysis.Summary, set episodes.Set, g *episodes.Group) System {
 	names := groupNames(all, set)
 	s := System{Name: groupName(set, g), Index: slices.Index(names, groupName(set, g))}
+	type trial struct{ name, label string }
+	observed := map[trial]bool{}
+	for i := range g.Observations {
+		observed[trial{g.Observations[i].Trial, g.Observations[i].Label}] = true
+	}
 	for i := range all {
-		t := &all[i]
-		if slices.ContainsFunc(g.Observations, func(o episodes.Observation) bool {
-			return o.Trial == t.Facts.Trial && o.Label == t.Facts.System
-		}) {
+		if t := &all[i]; observed[trial{t.Facts.Trial, t.Facts.System}] {
 			s.Trials = append(s.Trials, t)
 		}
 	}

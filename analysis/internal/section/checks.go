@@ -69,17 +69,28 @@ func validityWarnings(r *Report) Table {
 type repeats struct {
 	rows    [][3]Cell
 	numbers map[[3]Cell][]string
+	has     map[numberedRow]bool
+}
+
+type numberedRow struct {
+	row    [3]Cell
+	number string
 }
 
 // add numbers a part as its directory does: 1.2 is the second part of the first repeat.
 func (m *repeats) add(f *results.Facts, row [3]Cell) {
 	if m.numbers == nil {
 		m.numbers = map[[3]Cell][]string{}
+		m.has = map[numberedRow]bool{}
 	}
 	if m.numbers[row] == nil {
 		m.rows = append(m.rows, row)
 	}
-	m.numbers[row] = appendNew(m.numbers[row], trialpart.Name(strconv.Itoa(f.Repeat), trialpart.Number(f)))
+	number := trialpart.Name(strconv.Itoa(f.Repeat), trialpart.Number(f))
+	if entry := (numberedRow{row, number}); !m.has[entry] {
+		m.has[entry] = true
+		m.numbers[row] = append(m.numbers[row], number)
+	}
 }
 
 func (m *repeats) table(title string, term Term) Table {

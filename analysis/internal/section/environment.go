@@ -89,7 +89,7 @@ func describeSlice(s results.MergedSlice) string {
 	}
 	text := s.Machine.Host + ": " + s.Machine.OfTrial().Kind()
 	if s.ToComplete != nil {
-		text += "; incomplete; to resume it: " + shellword.Join(s.ToComplete...)
+		text += "; did not finish; to resume it: " + shellword.Join(s.ToComplete...)
 	}
 	return text
 }

@@ -53,8 +53,9 @@ func combine(m metric.Metric, all []Observation) Value {
 		return v
 	}
 	var used, weighted []bounded.Value
+	var validity validitySum
 	for _, o := range all {
-		v.Validity.add(o.validity)
+		validity.add(o.validity)
 		used = append(used, o.Value)
 		weighted = append(weighted, o.Map(func(x float64) float64 { return x * o.Base }))
 		if !o.duplicate {
@@ -65,6 +66,7 @@ func combine(m metric.Metric, all []Observation) Value {
 		v.Floor = max(v.Floor, o.Floor)
 		v.Weak = v.Weak || o.Weak
 	}
+	v.Validity = validity.Validity
 	slices.SortStableFunc(v.Samples, func(a, b metric.Sample) int { return cmp.Compare(a.Estimate, b.Estimate) })
 	v.N = len(v.Samples)
 	v.Included = len(all)

@@ -34,9 +34,10 @@ type Finding struct {
 
 // Covers reports whether a reason is one of the finding's validity checks.
 func (f Finding) Covers(r Reason) bool {
-	return slices.Contains(f.Trials, r.Trial) && slices.ContainsFunc(f.Checks, func(g *analysis.Gate) bool {
+	isItsCheck := slices.ContainsFunc(f.Checks, func(g *analysis.Gate) bool {
 		return g.Name == r.Check.Name && g.Pass == r.Check.Pass && g.Do == r.Check.Do
 	})
+	return isItsCheck && slices.Contains(f.Trials, r.Trial)
 }
 
 // Kind is the kind of a finding.
@@ -62,9 +63,9 @@ const (
 // listed if it is a reason in one of the values, or if it left an episode out.
 func (r *Run) Findings(shown []Value) []Finding {
 	var all findings
-	var reasons Validity
+	var reasons validitySum
 	for _, v := range shown {
-		reasons.addReasons(v.Validity.Reasons)
+		reasons.add(v.Validity)
 	}
 	for _, t := range r.Trials {
 		f := &t.Facts
@@ -77,7 +78,7 @@ func (r *Run) Findings(shown []Value) []Finding {
 			switch g := &t.Gates[i]; {
 			case !g.Pass && g.Name != analysis.GateCorrect:
 				all.add(Finding{Kind: CheckFailed, Severity: Failure}, t, g)
-			case g.Warn && (slices.Contains(reasons.Reasons, Reason{t, g}) || t.Voids(g)):
+			case g.Warn && (reasons.has[Reason{t, g}] || t.Voids(g)):
 				all.add(Finding{Kind: CheckWarned, Severity: Warning}, t, g)
 			}
 		}
@@ -128,7 +129,7 @@ func (all *findings) add(f Finding, trial *analysis.Summary, check *analysis.Gat
 		at, *all = len(*all), append(*all, f)
 	}
 	merged := &(*all)[at]
-	if !slices.Contains(merged.Trials, trial) {
+	if n := len(merged.Trials); n == 0 || merged.Trials[n-1] != trial { // the findings of a trial are added together
 		merged.Trials = append(merged.Trials, trial)
 	}
 	if check != nil && !slices.ContainsFunc(merged.Checks, func(g *analysis.Gate) bool { return g.Name == check.Name }) {

@@ -74,10 +74,11 @@ func (t Trial) Observe(m metric.Metric) Observation {
 	}
 	whole := Observation{Against: slices.ContainsFunc(t, CountsAgainst), parts: &parts{complete: t.Complete()}}
 	var withNoise []metric.Part
+	var validity validitySum
 	onlyNoise := true
 	for _, part := range m.InParts(t) {
 		o := Observe(m, part.Sample, part.Trial, nil)
-		whole.validity.add(o.validity)
+		validity.add(o.validity)
 		part.Sample = o.Sample
 		whole.parts.samples = append(whole.parts.samples, part)
 		if o.Noise != nil {
@@ -87,6 +88,7 @@ func (t Trial) Observe(m metric.Metric) Observation {
 		onlyNoise = onlyNoise && (o.Noise != nil || o.Status() == Valid)
 		withNoise = append(withNoise, part)
 	}
+	whole.validity = validity.Validity
 	whole.Sample = m.Joined(whole.parts.samples, t.Complete())
 	whole.parts.withNoise = m.Joined(withNoise, t.Complete()).Value
 	if !onlyNoise || whole.Against {

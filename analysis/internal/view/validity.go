@@ -77,15 +77,20 @@ func statusOfVerdict(v analysis.Verdict) Status {
 	return Unverified
 }
 
-// add makes v the validity of a value that also rests on another.
-func (v *Validity) add(other Validity) {
-	v.Status = max(v.Status, other.Status)
-	v.addReasons(other.Reasons)
+// A validitySum is the validity of a value that rests on others. A run may have thousands of reasons.
+type validitySum struct {
+	Validity
+	has map[Reason]bool
 }
 
-func (v *Validity) addReasons(reasons []Reason) {
-	for _, r := range reasons {
-		if !slices.Contains(v.Reasons, r) {
+func (v *validitySum) add(other Validity) {
+	v.Status = max(v.Status, other.Status)
+	for _, r := range other.Reasons {
+		if v.has == nil {
+			v.has = map[Reason]bool{}
+		}
+		if !v.has[r] {
+			v.has[r] = true
 			v.Reasons = append(v.Reasons, r)
 		}
 	}

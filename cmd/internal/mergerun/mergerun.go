@@ -1,5 +1,4 @@
-// Package mergerun merges the slices of nines run: those of one scenario, or of a series. [Read] and [Run.Write] also
-// serve commands whose steps are runs.
+// Package mergerun merges the slices of nines run: those of one scenario, or of a series.
 //
 // It trusts the manifest of a slice only for which trials the slice was given. It does not repeat the assignment, so it
 // merges any division of the trials.
@@ -9,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -25,8 +23,8 @@ import (
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/sliceset"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/shellword"
 	"nines/internal/base/slicing"
+	"nines/internal/measurement/slicerecord"
 	"nines/results"
 )
 
@@ -47,13 +45,13 @@ func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	defer out.Close()
 	var merged []*results.Run
 	for i, run := range runs {
-		written, err := run.Write(ctx, filepath.Join(out.Dir, subdirs[i]))
+		written, err := run.write(ctx, filepath.Join(out.Dir, subdirs[i]))
 		if err != nil {
 			return err
 		}
 		merged = append(merged, written)
 	}
-	defer PrintIncomplete(t.Err, merged...)
+	defer r.Advise(t.Err, recordsOf(r.Count, merged))
 	if r.Kind == sliceset.Series {
 		return reportSeries(ctx, t, r, out.Dir, merged)
 	}
@@ -77,14 +75,14 @@ func subdirsOf(set *sliceset.Set) (subdirs []string, err error) {
 }
 
 // prepare reads the runs and checks the thresholds, before anything is written.
-func prepare(r sliceset.Request, subdirs []string) (runs []*Run, err error) {
+func prepare(r sliceset.Request, subdirs []string) (runs []*slicedRun, err error) {
 	var plans []thresholdreport.Plan
 	for _, subdir := range subdirs {
-		run, err := Read(r.Set, subdir, r.Outside)
+		run, err := read(r.Set, subdir, r.Outside)
 		if err != nil {
 			return nil, err
 		}
-		plan := thresholdreport.PlanOf(run.Scenario)
+		plan := thresholdreport.PlanOf(run.scenario)
 		if r.Kind == sliceset.Series {
 			plan.Name = subdir
 		}
@@ -182,21 +180,16 @@ func writeSeries(r sliceset.Request, dir string) error {
 	return results.WriteJSON(filepath.Join(dir, results.ClaimsFile), &tested)
 }
 
-// PrintIncomplete names each slice that is missing or incomplete in any of the merged runs, with the command that
-// completes it.
-func PrintIncomplete(w io.Writer, runs ...*results.Run) {
-	printed := map[slicing.Slice]bool{}
+// recordsOf says of each slice whether it is complete in all the merged runs.
+func recordsOf(count int, runs []*results.Run) []slicerecord.Record {
+	records := slicerecord.All(count, nil)
+	for i := range records {
+		records[i].Complete = true
+	}
 	for _, run := range runs {
-		for _, s := range run.Manifest().Merged {
-			if s.ToComplete == nil || printed[s.Slice] {
-				continue
-			}
-			printed[s.Slice] = true
-			advice := "is incomplete. Unless it is still running, resume it"
-			if s.Machine == nil {
-				advice = "is missing. Run it"
-			}
-			fmt.Fprintf(w, "Slice %s %s, and merge again:\n  %s\n", s.Slice, advice, shellword.Join(s.ToComplete...))
+		for i, s := range run.Manifest().Merged {
+			records[i].Complete = records[i].Complete && s.ToComplete == nil
 		}
 	}
+	return records
 }

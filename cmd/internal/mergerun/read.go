@@ -17,9 +17,9 @@ import (
 	"nines/results"
 )
 
-// A Run is the slices of one run. They are known to belong together.
-type Run struct {
-	Scenario *scenario.Scenario
+// A slicedRun is the slices of one run. They are known to belong together.
+type slicedRun struct {
+	scenario *scenario.Scenario
 	set      *sliceset.Set
 	slices   []*slice
 	trials   []trial // in the order of the report, with the further parts of each trial after it
@@ -39,13 +39,13 @@ type trial struct {
 	from *slice // nil unless the trial is complete
 }
 
-// Read reads the run that each input of the set has in a subdirectory, which is "." for the input itself. It refuses
+// read reads the run that each input of the set has in a subdirectory, which is "." for the input itself. It refuses
 // different builds, different scenarios and duplicate trials.
-func Read(set *sliceset.Set, subdir string, outside assembly.Outside) (*Run, error) {
+func read(set *sliceset.Set, subdir string, outside assembly.Outside) (*slicedRun, error) {
 	if !filepath.IsLocal(subdir) {
 		return nil, exit.BadInput(fmt.Errorf("%s lists the run %q, which is not a subdirectory", set.Inputs[0].Dir, subdir))
 	}
-	r := &Run{set: set}
+	r := &slicedRun{set: set}
 	manifests := map[string]*results.Manifest{}
 	for _, in := range set.Inputs {
 		run, err := results.Open(filepath.Join(in.Dir, subdir))
@@ -74,8 +74,8 @@ func Read(set *sliceset.Set, subdir string, outside assembly.Outside) (*Run, err
 		if err != nil {
 			return nil, err
 		}
-		r.Scenario = parsed[text]
-		return fieldsOf(r.Scenario)
+		r.scenario = parsed[text]
+		return fieldsOf(r.scenario)
 	})
 	if err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func fieldsOf(s *scenario.Scenario) (fields []sliceset.Property, err error) {
 }
 
 // findTrials looks up each trial of the scenario. Their names come from the scenario, and not from the manifests.
-func (r *Run) findTrials() error {
+func (r *slicedRun) findTrials() error {
 	owners := map[string]*slice{}
 	for _, s := range r.slices {
 		for _, e := range s.manifest.Trials {
@@ -105,7 +105,7 @@ func (r *Run) findTrials() error {
 			owners[e.Trial] = s
 		}
 	}
-	for _, p := range assembly.List(r.Scenario) {
+	for _, p := range assembly.List(r.scenario) {
 		owner := owners[p.Name]
 		if owner == nil && len(r.slices) == r.set.Count {
 			return fmt.Errorf("no slice has the trial %s, so they are not the slices of one command: run them again with the same arguments", p.Name)
@@ -127,7 +127,7 @@ func (r *Run) findTrials() error {
 }
 
 // addParts adds the complete parts of a trial, and the first that is not. owner is nil if its slice is missing.
-func (r *Run) addParts(p assembly.Trial, owner *slice) error {
+func (r *slicedRun) addParts(p assembly.Trial, owner *slice) error {
 	for more := true; more; {
 		t := trial{Entry: results.Entry{Trial: p.Name, System: p.Label, Repeat: p.Repeat, State: results.Planned}}
 		if owner == nil {
@@ -166,8 +166,8 @@ func (s *slice) readFacts(p assembly.Trial) (*results.Facts, error) {
 	if err := results.ReadJSON(filepath.Join(dir, results.FactsFile), "nines trial", &facts); err != nil {
 		return nil, err
 	}
-	hasItsNumber := facts.Episodes == nil || facts.Episodes.Left == 0 || facts.Episodes.Part == p.Part
-	if facts.Trial != p.Name || trialpart.Number(&facts) != p.Part || !hasItsNumber {
+	// The next part follows from this one's number, so a wrong number could lead back to it.
+	if facts.Trial != p.Name || !trialpart.IsLast(&facts) && facts.Episodes.Part != p.Part {
 		return nil, fmt.Errorf("%s holds another trial, %q", dir, facts.Trial)
 	}
 	return &facts, nil

@@ -17,9 +17,9 @@ import (
 	"nines/results"
 )
 
-// Write copies the complete trials to dir and writes the manifest, in place of those of an earlier merge. It writes no
+// write copies the complete trials to dir and writes the manifest, in place of those of an earlier merge. It writes no
 // report. dir must be that of [sliceset.Set.OpenOut], or below it.
-func (r *Run) Write(ctx context.Context, dir string) (*results.Run, error) {
+func (r *slicedRun) write(ctx context.Context, dir string) (*results.Run, error) {
 	if err := r.set.CheckOutside(dir); err != nil { // it may be a symbolic link
 		return nil, exit.BadInput(err)
 	}
@@ -71,7 +71,7 @@ func (t *trial) copyTo(dir string) error {
 }
 
 // manifest returns that of the whole run. It has an end only if every slice is complete.
-func (r *Run) manifest() *results.Manifest {
+func (r *slicedRun) manifest() *results.Manifest {
 	m := r.slices[0].manifest
 	m.Slice, m.Command = slicing.Slice{}, slicing.Slice{}.Command(m.Command)
 	m.Trials, m.Resumed, m.Kernels, m.OtherBuilds, m.ResumedOn = nil, nil, nil, nil, nil
@@ -83,14 +83,14 @@ func (r *Run) manifest() *results.Manifest {
 	}
 	m.Merged = make([]results.MergedSlice, r.set.Count)
 	for _, missing := range r.set.Missing() {
-		m.Merged[missing.Index-1] = results.MergedSlice{Slice: missing, ToComplete: r.set.Command(missing)}
+		m.Merged[missing.Index-1] = results.MergedSlice{Slice: missing, ToComplete: r.set.ToComplete(missing)}
 	}
 	var ended time.Time
 	for _, s := range r.slices {
 		own := &s.manifest
 		merged := results.MergedSlice{Slice: s.Slice, Machine: &own.Machine}
 		if s.lacks || own.Ended == nil && len(own.Trials) > 0 {
-			merged.ToComplete = resultdir.ResumeWords(s.Command, s.Dir)
+			merged.ToComplete = r.set.ToComplete(s.Slice)
 		}
 		m.Merged[s.Slice.Index-1] = merged
 		m.Resumed = append(m.Resumed, own.Resumed...)

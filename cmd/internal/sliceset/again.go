@@ -8,9 +8,11 @@ import (
 	"slices"
 
 	"nines/cmd/internal/console"
+	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/trialproc"
 	"nines/internal/base/shellword"
+	"nines/internal/base/slicing"
 	"nines/internal/measurement/slicerecord"
 )
 
@@ -20,18 +22,36 @@ func LockAgain(ctx context.Context, dir string, show *console.Display) (*os.File
 	return runner.LockDir(ctx, dir, 3*trialproc.GracePeriod, func() { show.Line("waiting for the other nines process in %s to end", dir) })
 }
 
+// input returns nil if the slice is missing.
+func (s *Set) input(slice slicing.Slice) *Input {
+	if at := slices.IndexFunc(s.Inputs, func(in Input) bool { return in.Slice == slice }); at >= 0 {
+		return &s.Inputs[at]
+	}
+	return nil
+}
+
+// ToComplete returns the command that runs a missing slice, or continues one that is among the inputs.
+func (s *Set) ToComplete(slice slicing.Slice) []string {
+	switch in := s.input(slice); {
+	case in == nil:
+		return s.Command(slice)
+	case s.Kind == Run || s.Kind == Series: // this form does not need the scenario's file
+		return resultdir.ResumeWords(in.Command, in.Dir)
+	default:
+		return append(s.Command(slice), "--out", in.Dir)
+	}
+}
+
 // Advise prints the commands that complete the first few slices that are missing or did not finish.
 func (s *Set) Advise(w io.Writer, all []slicerecord.Record) {
 	const most = 8
 	lacking := slices.DeleteFunc(slices.Clone(all), func(r slicerecord.Record) bool { return r.Complete })
 	for _, r := range lacking[:min(most, len(lacking))] {
-		command := s.Command(r.Slice)
-		state := "is missing"
-		if at := slices.IndexFunc(s.Inputs, func(in Input) bool { return in.Slice == r.Slice }); at >= 0 {
-			command = append(command, "--out", s.Inputs[at].Dir)
-			state = "did not finish"
+		state := "did not finish"
+		if s.input(r.Slice) == nil {
+			state = "is missing"
 		}
-		fmt.Fprintf(w, "warning: slice %s %s; to complete it, run: %s\n", r.Slice, state, shellword.Join(command...))
+		fmt.Fprintf(w, "warning: slice %s %s; to complete it, run: %s\n", r.Slice, state, shellword.Join(s.ToComplete(r.Slice)...))
 	}
 	if more := len(lacking) - most; more > 0 {
 		fmt.Fprintf(w, "warning: %d of the later slices must be completed in the same way\n", more)

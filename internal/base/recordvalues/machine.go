@@ -25,7 +25,7 @@ type Machine struct {
 // the same kind. Memory is rounded, because the kernels of equal machines reserve slightly different amounts.
 func (m Machine) Traits() []string {
 	cores := humanize.Count(m.Cores, "core")
-	if m.GoMaxProcs != m.Cores {
+	if m.GoMaxProcs > 0 && m.GoMaxProcs != m.Cores {
 		cores += fmt.Sprintf(" with GOMAXPROCS %d", m.GoMaxProcs)
 	}
 	memory := ""

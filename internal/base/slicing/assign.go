@@ -26,12 +26,3 @@ func Assign(weights []time.Duration, count int) []int {
 	}
 	return assigned
 }
-
-// Loads returns the total weight that [Assign] gives to each of count slices.
-func Loads(weights []time.Duration, count int) []time.Duration {
-	loads := make([]time.Duration, count)
-	for group, index := range Assign(weights, count) {
-		loads[index-1] += weights[group]
-	}
-	return loads
-}

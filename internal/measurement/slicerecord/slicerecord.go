@@ -30,12 +30,7 @@ func (r *Record) Begin(on results.Machine) {
 }
 
 // Model describes what makes machines equal or unequal in speed.
-func Model(m results.Machine) string {
-	if m.CPU == "" { // not every architecture names it
-		m.CPU = m.Arch
-	}
-	return humanize.Count(m.Cores, "core") + " of " + m.CPU
-}
+func Model(m results.Machine) string { return m.OfTrial().Kind() }
 
 // All returns a record for each of count slices. Those that are not among the present ones are missing.
 func All(count int, present []Record) []Record {
@@ -76,7 +71,7 @@ func Gaps(all []Record) (sentences []string) {
 	return sentences
 }
 
-// Describe says where the slices ran, by model, as in "3 slices on ci-1, ci-2 (2 cores of AMD EPYC); ci-3 (4 cores of AMD EPYC)".
+// Describe says where the slices ran, by model, as in "3 slices on ci-1, ci-2 (AMD EPYC, 2 cores, …); ci-3 (4 cores of AMD EPYC)".
 func Describe(all []Record) string {
 	all = slices.DeleteFunc(slices.Clone(all), Record.IsMissing)
 	var models, phrases []string
