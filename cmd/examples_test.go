@@ -116,6 +116,8 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 		}
 	case "check":
 		_, err = c.Check.Scenario(new(redact.Secrets))
+	case "merge": // the slices are the reader's
+		err = thresholdreport.Run(t.Context(), io.Discard, thresholdreport.Options{Thresholds: c.Merge.Threshold}, func(*thresholdreport.Checks) error { return nil })
 	case "calibrate", "doctor":
 	case "cleanup": // never contact the example's addresses, which the test does not own
 	case "watch": // never contact the example's addresses

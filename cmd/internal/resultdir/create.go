@@ -52,7 +52,7 @@ func Create(dir string, s *scenario.Scenario, m results.Manifest) (run *results.
 		m.Command = append([]string{outside.Binary()}, m.Command[1:]...)
 	}
 	m.ScenarioWarnings = assembly.Warnings(s)
-	m.Versions, m.Machine, m.Started = results.BuildVersions(), results.ThisMachine(filepath.Dir(dir)), time.Now()
+	m.Versions, m.Machine, m.Started = results.BuildVersions(), results.ThisMachine(dir), time.Now()
 	_, missing := os.Lstat(dir)
 	m.Columns = report.SummaryColumns()
 	run, err = results.Create(dir, m)

@@ -230,6 +230,9 @@ func (s *Series) Conclude(o console.Mode, t console.Terminal, failed, code error
 	if err != nil {
 		return errors.Join(failed, err)
 	}
+	if tested != nil && !s.slice.IsZero() { // the claims decide the exit code, and may expect a violation
+		tested, code = nil, nil
+	}
 	if tested != nil {
 		err, code = s.presentClaims(o, t.Out, tested), claimsExit(tested)
 		if s.incomplete != "" {
@@ -283,11 +286,8 @@ func (s *Series) presentClaims(o console.Mode, w io.Writer, r *claims.Report) er
 	return report.EndingClaims(console.Styled(w), r, v)
 }
 
-// claims returns the tested claims with their verdicts, or nil if the series tests none. A slice tests none.
+// claims returns the tested claims with their verdicts, or nil if the series tests none.
 func (s *Series) claims() (*claims.Report, error) {
-	if !s.slice.IsZero() {
-		return nil, nil
-	}
 	var r claims.Report
 	err := results.ReadJSON(filepath.Join(s.Dir, results.ClaimsFile), "nines claims", &r)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -26,7 +26,7 @@ type trialGroup struct {
 // comparesSpeed reports whether a trial measures a speed that depends on the machine. It must not consult --jobs, which
 // may differ between the slices.
 func comparesSpeed(p assembly.Trial) bool {
-	return !p.Virtual() && !assembly.HostFor(p).Simulated && !p.Scenario.Load.None()
+	return !p.Virtual() && !assembly.HostFor(p).Simulated
 }
 
 // groupsOf divides the trials of the plans into groups, and estimates the duration of each. The systems of a matrix cell

@@ -65,12 +65,10 @@ func TestRepeatsOfACellGoToDifferentSlices(t *testing.T) {
 	}
 }
 
-func TestOtherTrialsAreSpreadFreely(t *testing.T) {
-	for _, field := range []string{"time: virtual", "load: {rate: 0}\nhost: endpoints"} {
-		for i, trials := range trialsOfSlices(clitest.Scenario(t, twoCells+field), 18) {
-			if len(trials) != 1 {
-				t.Errorf("with %s, slice %d has %v", field, i+1, namesOf(trials))
-			}
+func TestTrialsInVirtualTimeAreSpreadFreely(t *testing.T) {
+	for i, trials := range trialsOfSlices(clitest.Scenario(t, twoCells+"time: virtual"), 18) {
+		if len(trials) != 1 {
+			t.Errorf("slice %d has %v", i+1, namesOf(trials))
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"nines/internal/base/humanize"
 	"nines/internal/base/recordvalues"
+	"nines/internal/measurement/trialkind"
 	"nines/internal/measurement/trialpart"
 	"nines/results"
 )
@@ -20,12 +21,12 @@ type Kind struct {
 	Trials               int
 }
 
-// Of returns the kinds of machine that ran the trials in real time. Results in virtual time do not depend on the
-// machine. A trial that does not record its machine is left out.
+// Of returns the kinds of machine that ran the trials in real time. Results in virtual time and imported
+// histories do not depend on the machine. A trial that does not record its machine is left out.
 func Of(trials []*results.Facts) (kinds []Kind) {
 	index := map[string]int{}
 	for _, f := range trials {
-		if f.Virtual || f.Machine == (recordvalues.Machine{}) {
+		if f.Virtual || trialkind.Of(f).IsImported() || f.Machine == (recordvalues.Machine{}) {
 			continue
 		}
 		name := f.Machine.Kind()
