@@ -142,7 +142,8 @@ func TestMergeLeavesItsInputs(t *testing.T) {
 	if clitest.Exists(filepath.Join(resultdir.TrialPath(merged, "raft-1"), "stacks.txt")) {
 		t.Error("a symbolic link was copied")
 	}
-	write(t, filepath.Join(resultdir.TrialPath(merged, "raft-2"), results.EventsFile), "")
+	events := filepath.Join(resultdir.TrialPath(merged, "raft-2"), results.EventsFile)
+	write(t, events, textOf(t, events)) // in place, so that a hard link would show
 	wantCode(t, exit.OK, "report", merged)
 	if !maps.Equal(before, fingerprints(t, inputs)) {
 		t.Error("the slices have changed")
