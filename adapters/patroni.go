@@ -2,6 +2,7 @@ package adapters
 
 import (
 	"nines/adapters/internal/native"
+	"nines/adapters/internal/pgpool"
 	"nines/adapters/server"
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/patroni/patroniclient"
@@ -106,7 +107,8 @@ func launchPatroni(l Launch) (server.Server, error) {
 
 func joinPatroni(e Existing) (server.Server, error) {
 	isolation, err := patroni.ParseIsolation(e.Settings["isolation"])
-	s := patroniclient.NewThere(patroni.Config{Reads: e.Settings["reads"], Isolation: isolation}, e.Getenv)
+	get := pgpool.WithEndpoints(e.Getenv, e.Settings["endpoints"])
+	s := patroniclient.NewThere(patroni.Config{Reads: e.Settings["reads"], Isolation: isolation}, get)
 	s.ReadOnly, s.Timeout = e.readOnly(), e.Timeout
 	return s, err
 }

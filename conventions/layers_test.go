@@ -90,6 +90,7 @@ var libraries = map[string]library{
 	"go.etcd.io/etcd":                {code: "adapters/server/etcd/etcdclient"},
 	"google.golang.org/grpc":         {code: "adapters/server/etcd/etcdclient cmd"}, // only Main can set its global logger safely
 	"go.uber.org/zap":                {code: "adapters/server/etcd/etcdclient"},
+	"github.com/youmark/pkcs8":       {code: "adapters/internal/pgpool"},
 	"github.com/jackc/pgservicefile": {code: "adapters/internal/pgpool"},
 	"github.com/jackc/pgx": {code: "adapters/server/patroni/patroniclient adapters/server/pg2pc/pg2pcclient " +
 		"adapters/internal/connstring adapters/internal/pgpool"},

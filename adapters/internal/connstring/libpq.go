@@ -3,11 +3,13 @@
 package connstring
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"net"
 	"net/url"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -23,7 +25,7 @@ var (
 	libpqURL = regexp.MustCompile(`^postgres(?:ql)?://(?:([^/@]*)@)?[^/?]*(?:/([^?]*))?(?:\?(.*))?$`)
 	// A single keyword=value pair could also be an endpoint of the form NAME=ADDRESS. It counts as a
 	// connection string only if its value does not look like an address.
-	libpqPairs  = regexp.MustCompile(`^\s*(?:\w+\s*=.*[^,\s]\s+\w+\s*=|(?:service|dbname)=[^.:,]+$|host=/)`)
+	libpqPairs  = regexp.MustCompile(`^\s*(?:\w+\s*=.*[^,\s]\s+\w+\s*=|(?:service|dbname)=[^.:,]+$|host=/|hostaddr=)`)
 	libpqPair   = regexp.MustCompile(`(?s)(\w+)\s*=\s*(?:'((?:[^'\\]|\\.)*)'|((?:[^\s\\]|\\.)*))`)
 	libpqEscape = regexp.MustCompile(`(?s)\\(.)`)
 )
@@ -108,18 +110,65 @@ func (s Libpq) Hosts() ([]string, error) {
 			return nil, fmt.Errorf("%s is not supported: remove it", secret)
 		}
 	}
-	if s.Has("hostaddr") {
-		return nil, errors.New("hostaddr is not supported: use host")
-	}
-	cfg, err := pgconn.ParseConfig(string(s))
+	servers, err := s.Servers()
 	if err != nil {
-		return nil, fmt.Errorf("invalid libpq connection string: %w", LibpqError(err))
+		return nil, fmt.Errorf("invalid libpq connection string: %w", err)
 	}
 	var hosts []string
-	for _, f := range append([]*pgconn.FallbackConfig{{Host: cfg.Host, Port: cfg.Port}}, cfg.Fallbacks...) {
-		hosts = append(hosts, net.JoinHostPort(f.Host, strconv.Itoa(int(f.Port))))
+	for _, server := range servers {
+		hosts = append(hosts, server.Address)
 	}
-	return slices.Compact(hosts), nil // sslmode=prefer lists each host twice
+	return slices.Compact(hosts), nil
+}
+
+// A LibpqServer is one entry of the lists host, hostaddr and port.
+type LibpqServer struct {
+	Address     string // host:port, with the hostaddr if there is one
+	Name        string // the host, or "" if only hostaddr is set
+	HasHostaddr bool
+}
+
+// Servers returns the servers that the string, its service or the environment names. It reads no certificate.
+//
+// It applies PGHOSTADDR only in the absence of a host. Otherwise that variable belongs to the whole list of endpoints,
+// of which the string may be a part.
+func (s Libpq) Servers() ([]LibpqServer, error) {
+	s = s.With(map[string]string{"sslrootcert": "", "sslcert": "", "sslkey": ""})
+	cfg, err := pgconn.ParseConfig(string(s.With(map[string]string{"port": ""}))) // the ports may belong to hostaddr
+	if err != nil {
+		return nil, LibpqError(err)
+	}
+	hostaddr := cfg.RuntimeParams["hostaddr"]
+	network, _ := pgconn.NetworkAddress(cfg.Host, 0)
+	noHost := network == "unix" && len(cfg.Fallbacks) == 0 // pgx's default is a socket
+	if noHost {
+		hostaddr = cmp.Or(hostaddr, os.Getenv("PGHOSTADDR"))
+	}
+	unnamed := noHost && hostaddr != ""
+	if unnamed {
+		s = s.With(map[string]string{"host": hostaddr})
+	}
+	s = s.With(map[string]string{"sslmode": "disable"}) // otherwise pgx may list each host twice
+	if cfg, err = pgconn.ParseConfig(string(s)); err != nil {
+		return nil, LibpqError(err)
+	}
+	hosts := append([]*pgconn.FallbackConfig{{Host: cfg.Host, Port: cfg.Port}}, cfg.Fallbacks...)
+	addresses := make([]string, len(hosts))
+	if hostaddr != "" {
+		addresses = strings.Split(hostaddr, ",")
+	}
+	if len(addresses) != len(hosts) {
+		return nil, fmt.Errorf("host has %d entries and hostaddr %d: want one address for each host", len(hosts), len(addresses))
+	}
+	servers := make([]LibpqServer, len(hosts))
+	for i, h := range hosts {
+		servers[i].Address = net.JoinHostPort(cmp.Or(addresses[i], h.Host), strconv.Itoa(int(h.Port)))
+		servers[i].HasHostaddr = addresses[i] != ""
+		if !unnamed {
+			servers[i].Name = h.Host
+		}
+	}
+	return servers, nil
 }
 
 // LibpqError returns an error of pgx's parser without the connection string that it quotes.

@@ -172,10 +172,16 @@ func (p product) test(t *testing.T) {
 					return c.open(t, server)
 				}()
 				defer witness.Close()
-				outcometest.Run(t, outcometest.Client{
+				client := outcometest.Client{
 					Protocol: p.protocol, Server: server.Client, Port: p.port, Open: c.open, Witness: witness,
 					Operations: p.supports.operations, Micros: p.supports.micros, Silence: p.silence, Broker: hasMessages(t),
-				})
+				}
+				var logins sync.WaitGroup
+				defer logins.Wait()
+				if hasLogin(c.name) {
+					logins.Go(func() { t.Run("logins", func(t *testing.T) { testLogins(t, c.name, client) }) })
+				}
+				outcometest.Run(t, client)
 			})
 		})
 	}

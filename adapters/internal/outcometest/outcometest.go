@@ -8,7 +8,9 @@
 // server. A rejected operation must never be found, a successful one must be found, and none may be applied
 // twice. A slow machine can make more outcomes unknown, but cannot make a correct client fail.
 //
-// The test does not cover TLS, logins, or the driver of a user.
+// A second proxy holds or refuses the logins, to check how a client counts the requests that it never sent.
+//
+// The tests do not cover authentication, or the driver of a user.
 package outcometest
 
 import (

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/jackc/pgservicefile"
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"nines/adapters/internal/connstring"
 )
@@ -19,10 +18,10 @@ import (
 // The lists in this file follow PQconninfoOptions and EnvironmentOptions in libpq's fe-connect.c, up to PostgreSQL 18.
 
 // envKeywords maps libpq's environment variables to connection string keywords. It leaves out what nines sets itself
-// or ignores, and the password, so that no error can contain it.
+// or ignores, PGHOSTADDR, which has a value for each node, and the password, so that no error can contain it.
 var envKeywords = map[string]string{
 	"PGUSER": "user", "PGDATABASE": "dbname", "PGPASSFILE": "passfile", "PGSERVICE": "service", "PGSERVICEFILE": "servicefile",
-	"PGHOSTADDR": "hostaddr", "PGREQUIREPEER": "requirepeer", "PGREQUIREAUTH": "require_auth", "PGGSSENCMODE": "gssencmode",
+	"PGREQUIREPEER": "requirepeer", "PGREQUIREAUTH": "require_auth", "PGGSSENCMODE": "gssencmode",
 	"PGMINPROTOCOLVERSION": "min_protocol_version", "PGMAXPROTOCOLVERSION": "max_protocol_version",
 
 	"PGOPTIONS": "options", "PGAPPNAME": "application_name", "PGCLIENTENCODING": "client_encoding",
@@ -45,6 +44,8 @@ var (
 	ignoredKeywords = []string{
 		"keepalives", "keepalives_idle", "keepalives_interval", "keepalives_count", "tcp_user_timeout",
 		"load_balance_hosts", "sslcompression", "gsslib", "gssdelegation",
+		"pool_max_conns", "pool_min_conns", "pool_min_idle_conns", "pool_max_conn_lifetime", "pool_max_conn_lifetime_jitter",
+		"pool_max_conn_idle_time", "pool_health_check_period", "pool_ping_timeout", // those of an application that uses pgxpool
 	}
 	unsupportedKeywords = []string{
 		"sslkeylogfile", "scram_client_key", "scram_server_key", "oauth_issuer", "oauth_client_id", "oauth_client_secret", "oauth_scope",
@@ -110,17 +111,14 @@ func (p parameters) checkSupported() error {
 			return fmt.Errorf("%s is not supported: remove it", keyword)
 		}
 	}
-	network, _ := pgconn.NetworkAddress(p["host"], 0)
 	switch {
-	case !p.unsetOr("hostaddr", p["host"]):
-		return fmt.Errorf("%s is not supported: use host", named("hostaddr"))
 	case !p.unsetOr("gssencmode", "disable", "prefer"):
 		return fmt.Errorf("%s: GSSAPI is not supported: want disable or prefer", named("gssencmode"))
 	case !p.unsetOr("sslnegotiation", "postgres", "direct"):
 		return fmt.Errorf("%s: %q: want postgres or direct", named("sslnegotiation"), p["sslnegotiation"])
 	case !slices.Contains([]string{"", "0", "false", "off", "no"}, strings.ToLower(p["replication"])):
 		return errors.New("replication is not supported, because nines needs an ordinary session: remove it")
-	case p["requirepeer"] != "" && network == "unix": // libpq does not apply it to TCP either
+	case p["requirepeer"] != "" && isSocket(p["host"]): // libpq does not apply it to TCP either
 		return fmt.Errorf("%s is not supported: remove it, or connect over TCP with sslmode=verify-full", named("requirepeer"))
 	}
 	return nil

@@ -1,12 +1,14 @@
 package pgpool_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
-	"github.com/jackc/pgx/v5/pgxpool"
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
+	"nines/adapters/host/endpoints"
 	"nines/adapters/internal/pgpool"
 )
 
@@ -19,12 +21,39 @@ func TestPrecedence(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c := cfg.ConnConfig; c.Host != "127.0.0.1" || c.Port != 5432 || c.User != "app" || c.Database != "shop" || c.Password != "secret" {
+	if c := cfg; c.Host != "127.0.0.1" || c.Port != 5432 || c.User != "app" || c.Database != "shop" || c.Password != "secret" {
 		t.Errorf("%s@%s:%d/%s", c.User, c.Host, c.Port, c.Database)
 	}
-	pool, err := pgxpool.NewWithConfig(t.Context(), cfg) // it connects only on demand
-	if err != nil {
-		t.Fatal(err)
+}
+
+// Each node gets its own entry of hostaddr, and keeps its host for the certificate.
+func TestHostaddrLists(t *testing.T) {
+	for _, c := range []struct{ endpoints, variable, want string }{
+		{"postgresql://a:1,b:2/d?hostaddr=127.0.0.2,127.0.0.3", "", "a=127.0.0.2:1 b=127.0.0.3:2"},
+		{"host=db,db hostaddr=127.0.0.2,::1", "127.0.0.4,127.0.0.5", "db=127.0.0.2:5432 db=::1:5432"},
+		{"hostaddr=127.0.0.2,127.0.0.3 port=1,2", "", "127.0.0.2=127.0.0.2:1 127.0.0.3=127.0.0.3:2"},
+		{"a:1,b", "127.0.0.2,127.0.0.3", "a=127.0.0.2:1 b=127.0.0.3:5432"},
+		{"127.0.0.2:1,127.0.0.3:2", "127.0.0.4", "127.0.0.2=127.0.0.2:1 127.0.0.3=127.0.0.3:2"},
+	} {
+		site, err := endpoints.Parse(c.endpoints)
+		if err != nil {
+			t.Fatal(err)
+		}
+		get := pgpool.WithEndpoints(func(name string) string { return map[string]string{"PGHOSTADDR": c.variable}[name] }, c.endpoints)
+		var got []string
+		for _, at := range site.Places() {
+			cfg, err := pgpool.Config(at, get)
+			if err != nil {
+				t.Fatal(err)
+			}
+			addresses, err := cfg.LookupFunc(t.Context(), cfg.Host)
+			if err != nil {
+				t.Fatal(err)
+			}
+			got = append(got, fmt.Sprintf("%s=%s:%d", cfg.Host, addresses[0], cfg.Port))
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s with PGHOSTADDR=%s: %s, want %s", c.endpoints, c.variable, got, c.want)
+		}
 	}
-	pgpool.Close(pool) // TestMain fails if the pool's goroutine remains
 }

@@ -3,13 +3,13 @@ package pgpool
 import (
 	"bytes"
 	"context"
-	"errors"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/connpool"
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
 	"nines/bench"
@@ -38,89 +38,79 @@ func Join(o Options) *database.Existing {
 		if err != nil {
 			return nil, err
 		}
-		cfg.MaxConns, cfg.MaxConnIdleTime, cfg.HealthCheckPeriod = int32(size), database.MaxIdle, database.MaxIdle
-		cfg.ConnConfig.DialFunc, cfg.ConnConfig.ConnectTimeout = pgconn.DialFunc(dial), max(cfg.ConnConfig.ConnectTimeout, o.LoginTimeout)
-		cfg.ShouldPing = closedWhileIdle
-		conns, err := pgxpool.NewWithConfig(context.Background(), cfg)
-		return &pool{conns, at.ClientAt(patroni.Port), o.Isolation, products, false}, err
+		cfg.DialFunc, cfg.ConnectTimeout = pgconn.DialFunc(dial), max(cfg.ConnectTimeout, o.LoginTimeout)
+		return &pool{conns: newConns(cfg, size), address: at.ClientAt(patroni.Port), isolation: o.Isolation, products: products}, nil
 	}, database.Access{ReadOnly: o.ReadOnly, ReplicaReads: o.ReplicaReads, Noun: "table", Replica: "standby", Sharding: products})
 }
 
-// closedWhileIdle has the pool ping only a connection that the server has closed. The ping fails, and the
-// request gets another connection.
-func closedWhileIdle(_ context.Context, p pgxpool.ShouldPingParams) bool {
-	return tcpstate.Of(p.Conn.PgConn().Conn()).ClosedByPeer
-}
-
-// Plain returns a pool over connections that the caller has configured. It does not look for shards.
-func Plain(conns *pgxpool.Pool, isolation patroni.Isolation) database.Pool {
-	return &pool{conns: conns, isolation: isolation, plain: true}
+// Plain returns a pool of connections that the caller has configured. It does not look for shards.
+func Plain(cfg *pgx.ConnConfig, size int, isolation patroni.Isolation) database.Pool {
+	return &pool{conns: newConns(cfg, size), isolation: isolation}
 }
 
 // A pool implements [database.Pool].
 type pool struct {
-	conns     *pgxpool.Pool
+	conns     *connpool.Pool[*pgx.Conn]
 	address   string
 	isolation patroni.Isolation
-	products  *database.Products
-	plain     bool // see [Plain]
+	products  *database.Products // nil for [Plain]
 }
 
-// acquire returns the first connection that becomes available. Acquire alone opens a connection if none is
-// idle, and then waits for that login although others have become idle, which looks like an outage. The
-// login continues in the background. The pool must not ping a working connection, because interrupting a
-// ping closes it.
-func (p *pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
-	if p.plain { // it may ping
-		return p.conns.Acquire(ctx)
-	}
-	for {
-		attempt, cancel := context.WithCancel(ctx)
-		go func() {
-			for attempt.Err() == nil {
-				if time.Sleep(5 * time.Millisecond); attempt.Err() == nil && p.conns.Stat().IdleConns() > 0 {
-					cancel()
-				}
-			}
-		}()
-		c, err := p.conns.Acquire(attempt)
-		cancel()
-		if !errors.Is(err, context.Canceled) || ctx.Err() != nil {
-			return c, err
-		}
+func newConns(cfg *pgx.ConnConfig, size int) *connpool.Pool[*pgx.Conn] {
+	return connpool.New(connpool.Config[*pgx.Conn]{
+		Size: size, MaxIdle: database.MaxIdle, Usable: usable, Close: closeConn,
+		Open: func(ctx context.Context) (*pgx.Conn, error) { return pgx.ConnectConfig(ctx, cfg) },
+	})
+}
+
+// usable reports whether a connection is open, and outside any request and transaction.
+func usable(conn *pgx.Conn) bool {
+	const noTransaction = 'I'
+	c := conn.PgConn()
+	return !c.IsClosed() && !c.IsBusy() && c.TxStatus() == noTransaction && !tcpstate.Of(c.Conn()).ClosedByPeer
+}
+
+// closeConn waits while pgx cancels an abandoned query, so that its server process still counts against the pool's size.
+func closeConn(conn *pgx.Conn) {
+	ctx, cancel := context.WithTimeout(context.Background(), cancelTimeout)
+	defer cancel()
+	_ = conn.Close(ctx) // it closes the socket in any case
+	select {
+	case <-conn.PgConn().CleanupDone():
+	case <-ctx.Done():
 	}
 }
 
 // with invokes the callback with a connection.
-func (p *pool) with(ctx context.Context, use func(*pgxpool.Conn) error) error {
-	c, err := p.acquire(ctx)
+func (p *pool) with(ctx context.Context, use func(*pgx.Conn) error) error {
+	c, err := p.conns.Acquire(ctx)
 	if HasCode(err, CannotConnectNow) { // a smart shutdown waits for our sessions to end
 		err = reconnect.Mark(err, reconnect.ErrShuttingDown)
 	}
 	if err != nil {
 		return err
 	}
-	defer c.Release()
+	defer p.conns.Release(c)
 	return use(c)
 }
 
 // Do implements [database.Pool].
 func (p *pool) Do(ctx context.Context, t database.Table, op *bench.Op) (bench.Reply, error) {
-	c, err := p.acquire(ctx)
+	c, err := p.conns.Acquire(ctx)
 	if err != nil {
 		return bench.Reply{}, database.Rejected(err) // without a connection, the request was never sent
 	}
-	defer c.Release()
+	defer p.conns.Release(c)
 	return Do(ctx, c, t, p.isolation, op)
 }
 
 // Role implements [database.Pool]. A primary names itself, because it is meant to be the only one.
 // In CockroachDB, pg_is_in_recovery is always false (pkg/sql/sem/builtins/pg_builtins.go in cockroachdb/cockroach).
 func (p *pool) Role(ctx context.Context) (role database.Role, err error) {
-	err = p.with(ctx, func(c *pgxpool.Conn) error {
+	err = p.with(ctx, func(c *pgx.Conn) error {
 		return c.QueryRow(ctx, `select not pg_is_in_recovery(), current_setting('transaction_read_only')::bool`).Scan(&role.Writable, &role.ReadOnlySession)
 	})
-	if err == nil && !p.plain {
+	if err == nil && p.products != nil {
 		var product database.Product
 		product, err = p.products.Inspect(ctx, p.address, p)
 		role.Peer, role.Group = product.Peer, product.Group
@@ -135,8 +125,8 @@ func (p *pool) Role(ctx context.Context) (role database.Role, err error) {
 // look as in psql, so a boolean is t or f.
 func (p *pool) Query(ctx context.Context, query string) (string, error) {
 	var lines [][]byte
-	err := p.with(ctx, func(c *pgxpool.Conn) error {
-		results, err := c.Conn().PgConn().Exec(ctx, query).ReadAll()
+	err := p.with(ctx, func(c *pgx.Conn) error {
+		results, err := c.PgConn().Exec(ctx, query).ReadAll()
 		for _, result := range results {
 			for _, row := range result.Rows {
 				lines = append(lines, bytes.Join(row, []byte("\t")))
@@ -149,8 +139,8 @@ func (p *pool) Query(ctx context.Context, query string) (string, error) {
 
 // Rows implements [database.Pool].
 func (p *pool) Rows(ctx context.Context, table string, visit func(string, database.Row) bool) error {
-	return p.with(ctx, func(c *pgxpool.Conn) error { return Rows(ctx, c, table, visit) })
+	return p.with(ctx, func(c *pgx.Conn) error { return Rows(ctx, c, table, visit) })
 }
 
 // Close implements [database.Pool].
-func (p *pool) Close() { Close(p.conns) }
+func (p *pool) Close() { p.conns.Close() }

@@ -8,31 +8,29 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"time"
 )
 
 // revocationLists are certificate revocation lists. If there are none, no certificate is checked.
 type revocationLists []*x509.RevocationList
 
-// revocationLists reads sslcrl and sslcrldir, or else libpq's default file if that exists.
-func (p parameters) revocationLists() (all revocationLists, err error) {
+// revocationLists reads sslcrl and sslcrldir, or else libpq's default file. Like libpq, it ignores a missing file, and
+// also takes the lists in the root file once any others are in use.
+func (p parameters) revocationLists(rootFile string) (all revocationLists, err error) {
 	file, dir := p["sslcrl"], p["sslcrldir"]
 	if file == "" && dir == "" {
 		file = inHome(".postgresql/root.crl")
-		if _, err := os.Stat(file); err != nil {
-			return nil, nil
-		}
 	}
-	if file != "" {
-		if err := all.addFile(file); err != nil {
-			return nil, fmt.Errorf("%s: %w", named("sslcrl"), err)
-		}
+	if err := all.addFile(file); err != nil && !isMissing(err) {
+		return nil, fmt.Errorf("%s: %w", named("sslcrl"), err)
 	}
 	if dir != "" {
 		if err := all.addDirectory(dir); err != nil {
 			return nil, fmt.Errorf("%s: %w", named("sslcrldir"), err)
 		}
+	}
+	if len(all) > 0 {
+		_ = all.addFile(rootFile) // it usually has none
 	}
 	return all, nil
 }
@@ -82,12 +80,10 @@ func (l *revocationLists) addDirectory(dir string) error {
 }
 
 // check requires a current list for each certificate up to the root, as libpq does with X509_V_FLAG_CRL_CHECK_ALL.
-func (l revocationLists) check(chains [][]*x509.Certificate) error {
+func (l revocationLists) check(chain []*x509.Certificate) error {
 	if len(l) == 0 {
 		return nil
 	}
-	// A shorter chain ends at an intermediate authority that is listed among the roots, and may be revoked.
-	chain := slices.MaxFunc(chains, func(a, b []*x509.Certificate) int { return len(a) - len(b) })
 	for i, cert := range chain {
 		issuer := chain[min(i+1, len(chain)-1)]
 		list := l.newestOf(issuer)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
@@ -16,10 +15,10 @@ import (
 
 // Create implements [database.Pool].
 func (p *pool) Create(ctx context.Context, table string) error {
-	return p.with(ctx, func(c *pgxpool.Conn) error { return create(ctx, c, table) })
+	return p.with(ctx, func(c *pgx.Conn) error { return create(ctx, c, table) })
 }
 
-func create(ctx context.Context, c *pgxpool.Conn, table string) error {
+func create(ctx context.Context, c *pgx.Conn, table string) error {
 	if err := checkUnpublished(ctx, c); err != nil {
 		return err
 	}
@@ -32,7 +31,7 @@ func create(ctx context.Context, c *pgxpool.Conn, table string) error {
 
 // checkUnpublished returns an error if a publication would include a new table. A logical replication
 // subscriber stops at the first change to a table that it does not have.
-func checkUnpublished(ctx context.Context, c *pgxpool.Conn) error {
+func checkUnpublished(ctx context.Context, c *pgx.Conn) error {
 	for _, query := range []string{
 		`select pubname::text from pg_publication where puballtables`,
 		`select pubname::text from pg_publication p, pg_publication_namespace s, pg_namespace n
@@ -53,8 +52,10 @@ func checkUnpublished(ctx context.Context, c *pgxpool.Conn) error {
 
 // Drop implements [database.Pool].
 func (p *pool) Drop(ctx context.Context, table string) error {
-	_, err := p.conns.Exec(ctx, "drop table if exists "+quote(table))
-	return err
+	return p.with(ctx, func(c *pgx.Conn) error {
+		_, err := c.Exec(ctx, "drop table if exists "+quote(table))
+		return err
+	})
 }
 
 // ownTables selects the tables in the search path that have the name and the columns of those
@@ -73,9 +74,13 @@ func (p *pool) Tables(ctx context.Context) ([]string, error) {
 	return names, err
 }
 
-func (p *pool) tablesWhere(ctx context.Context, condition string) ([]string, error) {
-	rows, _ := p.conns.Query(ctx, ownTables+" and "+condition) // CollectRows returns the error
-	return pgx.CollectRows(rows, pgx.RowTo[string])
+func (p *pool) tablesWhere(ctx context.Context, condition string) (names []string, err error) {
+	err = p.with(ctx, func(c *pgx.Conn) error {
+		rows, _ := c.Query(ctx, ownTables+" and "+condition) // CollectRows returns the error
+		names, err = pgx.CollectRows(rows, pgx.RowTo[string])
+		return err
+	})
+	return names, err
 }
 
 var _ database.Summarizer = (*pool)(nil)
@@ -91,7 +96,10 @@ func (p *pool) Summarize(ctx context.Context, t database.Table, d *footprint.Dat
 		return false, errors.ErrUnsupported
 	}
 	query := `select count(*), coalesce(sum(xmin::text::bigint), 0)::text, coalesce(bool_and(key ~ $1), true) from ` + quote(t.Name)
-	if err = p.conns.QueryRow(ctx, query, "^"+t.Prefix+"[0-9a-f]{16}$").Scan(&d.Keys, &d.Version, &ours); HasCode(err, UndefinedTable) {
+	err = p.with(ctx, func(c *pgx.Conn) error {
+		return c.QueryRow(ctx, query, "^"+t.Prefix+"[0-9a-f]{16}$").Scan(&d.Keys, &d.Version, &ours)
+	})
+	if HasCode(err, UndefinedTable) {
 		return false, nil // the table's owner has just dropped it
 	}
 	if HasCode(err, UndefinedColumn, FeatureNotSupported) {

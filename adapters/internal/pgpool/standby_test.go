@@ -38,7 +38,7 @@ touch data/standby.signal; exec postgres -D data -h 127.0.0.1 -p "$1" -k '' -F`
 	for _, replicaReads := range []bool{false, true} {
 		for _, op := range []bench.Op{{Kind: bench.Read}, {Kind: bench.Transact, Txn: &bench.Txn{Micros: []bench.Micro{{Kind: bench.Read}}}}} {
 			err := conns.AcquireFunc(t.Context(), func(c *pgxpool.Conn) error {
-				_, err := pgpool.Do(t.Context(), c, database.Table{Name: "kv", ReplicaReads: replicaReads}, patroni.ReadCommitted, &op)
+				_, err := pgpool.Do(t.Context(), c.Conn(), database.Table{Name: "kv", ReplicaReads: replicaReads}, patroni.ReadCommitted, &op)
 				return err
 			})
 			refused := errors.Is(err, bench.ErrRejected) && errors.Is(err, reconnect.ErrReadOnly)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
@@ -17,7 +16,7 @@ import (
 
 // statements runs statements on a table.
 type statements struct {
-	conn *pgxpool.Conn
+	conn *pgx.Conn
 	database.Table
 	name string // the quoted name
 }
@@ -28,7 +27,7 @@ func quote(table string) string { return pgx.Identifier{table}.Sanitize() }
 var errStandby = database.Rejected(reconnect.Mark(errors.New("this node is a standby"), reconnect.ErrReadOnly))
 
 // Do performs an operation on a connection. Outside a Transact, each statement is its own transaction.
-func Do(ctx context.Context, c *pgxpool.Conn, t database.Table, isolation patroni.Isolation, op *bench.Op) (r bench.Reply, err error) {
+func Do(ctx context.Context, c *pgx.Conn, t database.Table, isolation patroni.Isolation, op *bench.Op) (r bench.Reply, err error) {
 	s := statements{c, t, quote(t.Name)}
 	switch op.Kind {
 	case bench.Read:
@@ -96,7 +95,7 @@ func (s statements) compareAndSwap(ctx context.Context, op *bench.Op) (bench.Rep
 
 // Rows visits each row that a node stores, with a digest in place of its data. A table that does not exist
 // has no rows.
-func Rows(ctx context.Context, c *pgxpool.Conn, table string, visit func(string, database.Row) bool) error {
+func Rows(ctx context.Context, c *pgx.Conn, table string, visit func(string, database.Row) bool) error {
 	rows, _ := c.Query(ctx, `select key, id, md5(padding) from `+quote(table)) // rows.Err returns the error
 	defer rows.Close()
 	for rows.Next() {

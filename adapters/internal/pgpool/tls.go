@@ -1,10 +1,9 @@
 package pgpool
 
 import (
-	"cmp"
 	"crypto/tls"
-	"crypto/x509"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -18,17 +17,47 @@ func (p parameters) requiresSSL(variable string) bool {
 	return strings.HasPrefix(variable, "1") && p["sslmode"] == "" && p["requiressl"] == ""
 }
 
-// applyTLS applies the TLS parameters that pgx lacks, to each way in which it tries to connect.
-func (p parameters) applyTLS(c *pgconn.Config) (err error) {
+// applyTLS completes each way in which pgx tries to connect with TLS. pgx has been given no file, because its rules for
+// them differ from libpq's.
+func (p parameters) applyTLS(c *pgconn.Config, hostName string) error {
 	configs := []*tls.Config{c.TLSConfig}
 	for _, f := range c.Fallbacks {
 		configs = append(configs, f.TLSConfig)
 	}
+	allowsPlainText := slices.Contains(configs, nil)
 	for _, config := range configs {
-		if config != nil {
-			err = cmp.Or(err, p.limitVersions(config), p.verifyServer(config))
+		if config == nil {
+			continue
+		}
+		if err := p.limitVersions(config); err != nil {
+			return err
+		}
+		err := p.readFiles(config, hostName)
+		if err != nil && allowsPlainText {
+			return fmt.Errorf("%w; psql may then connect without TLS, for which nines needs sslmode=disable", err)
+		}
+		if err != nil {
+			return err
 		}
 	}
+	return nil
+}
+
+// readFiles adds the client's certificate, and the check of the server's.
+func (p parameters) readFiles(c *tls.Config, hostName string) error {
+	v, err := p.verifier(hostName)
+	if err != nil {
+		return err
+	}
+	c.InsecureSkipVerify = true // the verifier replaces the checks of Go and pgx
+	c.VerifyPeerCertificate = nil
+	if v != nil {
+		c.VerifyConnection = v.verifyConnection
+	}
+	if !p.unsetOr("sslsni", "1") {
+		c.ServerName = ""
+	}
+	c.Certificates, err = p.clientCertificates()
 	return err
 }
 
@@ -55,45 +84,4 @@ func (p parameters) tlsVersion(keyword string, unset uint16) (uint16, error) {
 		return 0, fmt.Errorf("%s: %q: want TLSv1, TLSv1.1, TLSv1.2 or TLSv1.3", named(keyword), p[keyword])
 	}
 	return version, nil
-}
-
-// verifyServer replaces pgx's check of the server's certificate. Unlike pgx, libpq applies a root certificate in every
-// sslmode, checks revocation lists, and can verify a host name without sending it (fe-secure-openssl.c).
-func (p parameters) verifyServer(c *tls.Config) error {
-	if c.RootCAs == nil && !strings.HasPrefix(p["sslmode"], "verify-") {
-		for _, keyword := range []string{"sslcrl", "sslcrldir"} {
-			if p[keyword] != "" {
-				return fmt.Errorf("%s has no effect without a root certificate: remove it, or set %s", named(keyword), named("sslrootcert"))
-			}
-		}
-		return nil
-	}
-	lists, err := p.revocationLists()
-	if err != nil {
-		return err
-	}
-	var hostName string
-	if !c.InsecureSkipVerify { // verify-full
-		hostName = c.ServerName
-	}
-	if !p.unsetOr("sslsni", "1") {
-		c.ServerName = ""
-	}
-	c.InsecureSkipVerify = true
-	c.VerifyPeerCertificate = nil
-	c.VerifyConnection = func(state tls.ConnectionState) error {
-		o := x509.VerifyOptions{DNSName: hostName, Roots: c.RootCAs, Intermediates: x509.NewCertPool()}
-		for _, intermediate := range state.PeerCertificates[1:] {
-			o.Intermediates.AddCert(intermediate)
-		}
-		chains, err := state.PeerCertificates[0].Verify(o)
-		if err == nil {
-			err = lists.check(chains)
-		}
-		if err != nil {
-			return &tls.CertificateVerificationError{UnverifiedCertificates: state.PeerCertificates, Err: err}
-		}
-		return nil
-	}
-	return nil
 }

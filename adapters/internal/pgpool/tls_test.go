@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/jackc/pgx/v5"
 )
 
 func writePEM(t *testing.T, path, kind string, der []byte) {
@@ -32,7 +32,7 @@ func issue(t *testing.T, name string, by *tls.Certificate) *tls.Certificate {
 	public, key, _ := ed25519.GenerateKey(nil)
 	c := &tls.Certificate{PrivateKey: key, Leaf: &x509.Certificate{
 		Subject: pkix.Name{CommonName: name}, DNSNames: []string{name}, NotAfter: time.Now().Add(time.Hour),
-		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign,
+		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageDigitalSignature | x509.KeyUsageCertSign | x509.KeyUsageCRLSign,
 	}}
 	if by == nil {
 		by = c
@@ -99,10 +99,10 @@ func TestTLSSettingsAreApplied(t *testing.T) {
 	revoke(t, "forged", impostor, other, time.Hour)
 	revoke(t, "dir/0123abcd.r0", ca, server, time.Hour)
 	want := func(pairs string, cert *tls.Certificate, text string) {
-		inEveryForm(t, pairs, true, func(t *testing.T, cfg *pgxpool.Config, err error) {
+		inEveryForm(t, pairs, true, func(t *testing.T, cfg *pgx.ConnConfig, err error) {
 			got := fmt.Sprint(err)
 			if err == nil {
-				got = handshake(t, cfg.ConnConfig.TLSConfig, cert)
+				got = handshake(t, cfg.TLSConfig, cert)
 			}
 			if !strings.Contains(got, text) {
 				t.Errorf("%s, want %s", got, text)

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"nines/bench"
+	"nines/internal/existing/httppool"
 )
 
 // A Prober checks a service. Probe returns nil if the service responded as expected, and returns
@@ -57,7 +58,8 @@ func (client) Close() error { return nil }
 // Do implements [bench.Client].
 func (c client) Do(ctx context.Context, _ *bench.Op) (bench.Reply, error) {
 	err := c.Probe(ctx)
-	if err != nil && ctx.Err() == nil { // a probe has no effect, so a failure is a rejection
+	timedOut := ctx.Err() != nil && !errors.Is(err, httppool.ErrUnprocessed)
+	if err != nil && !timedOut { // a probe has no effect, so a failure is a rejection
 		err = fmt.Errorf("%w: %w", err, bench.ErrRejected)
 	}
 	return bench.Reply{}, err

@@ -133,8 +133,6 @@ func (r Row) ValueID() uint64 { return stored.PaddedID(uint64(r.ID), r.Data) }
 // ErrNoTable marks the rejection of an operation whose table does not exist.
 var ErrNoTable = errors.New("the table does not exist")
 
-var errClosed = errors.New("the client is closed")
-
 // Rejected marks the error of an operation that certainly had no effect.
 func Rejected(err error) error {
 	if err == nil || errors.Is(err, bench.ErrRejected) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/connpool"
 	"nines/bench"
 	"nines/internal/existing/reconnect"
 	"nines/internal/existing/refusal"
@@ -263,7 +264,7 @@ func (s *Existing) created(again bool) (bool, error) {
 		return true, s.refused
 	}
 	if s.table == tableRemoved {
-		return true, errClosed
+		return true, connpool.ErrClosed
 	}
 	return s.table == tableCreated && !again, nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/connpool"
 	"nines/adapters/server/route"
 	"nines/bench"
 	"nines/internal/existing/reconnect"
@@ -72,7 +73,7 @@ func (s *nodes) node(at host.Place) (*node, pools, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.byName == nil {
-		return nil, pools{}, errClosed
+		return nil, pools{}, connpool.ErrClosed
 	}
 	n := s.byName[at.Name]
 	if n == nil {
@@ -91,7 +92,7 @@ func (s *nodes) onward(from *node, address string) (p Pool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.byName == nil {
-		return nil, errClosed
+		return nil, connpool.ErrClosed
 	}
 	if from.onward[address] == nil {
 		if p, err = s.open(host.Place{Name: address, Client: address}, Dialer(from.Dial), s.poolSize); err != nil {

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"nines/adapters/internal/connpool"
 	"nines/bench"
 	"nines/internal/existing/refusal"
 )
@@ -121,7 +122,7 @@ func (s *Existing) admitCreation(on Pool, again bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.table == tableRemoved {
-		return errClosed
+		return connpool.ErrClosed
 	}
 	for _, n := range s.byName {
 		switch {

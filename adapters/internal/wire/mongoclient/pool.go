@@ -49,13 +49,14 @@ type client struct {
 	settled chan struct{} // closed when the first heartbeat has ended
 	failure atomic.Pointer[error]
 	users   sync.WaitGroup
+	conns   *established
 }
 
 // restartInterval limits how often a pool starts a client.
 const restartInterval = 20 * time.Millisecond
 
 func (p *pool) start() (*client, error) {
-	c := &client{started: time.Now(), settled: make(chan struct{})}
+	c := &client{started: time.Now(), settled: make(chan struct{}), conns: newEstablished()}
 	settle := sync.OnceFunc(func() { close(c.settled) })
 	monitor := &event.ServerMonitor{ServerDescriptionChanged: func(e *event.ServerDescriptionChangedEvent) {
 		err := errStateChanged
@@ -75,7 +76,8 @@ func (p *pool) start() (*client, error) {
 		SetRetryReads(false).SetRetryWrites(false).SetMaxAdaptiveRetries(0).
 		SetMaxPoolSize(uint64(p.size)).SetMaxConnecting(uint64(p.size)).SetMaxConnIdleTime(p.maxIdle).
 		SetConnectTimeout(p.loginTimeout).SetServerMonitoringMode(options.ServerMonitoringModePoll).SetHeartbeatInterval(time.Hour).
-		SetServerMonitor(monitor).SetMonitor(&event.CommandMonitor{Started: markSent, Failed: stopRetries})
+		SetServerMonitor(monitor).SetMonitor(&event.CommandMonitor{Started: markSent, Failed: stopRetries}).
+		SetPoolMonitor(&event.PoolMonitor{Event: c.conns.observe})
 	o.Auth, o.TLSConfig, o.WriteConcern, o.ReadConcern = p.auth, p.tls, p.given.WriteConcern, p.given.ReadConcern
 	o.Compressors, o.DisableOCSPEndpointCheck = p.given.Compressors, p.given.DisableOCSPEndpointCheck
 	o.ReadPreference = readpref.PrimaryPreferred() // any member serves the reads that do not ask for the primary
@@ -166,14 +168,19 @@ func (p *pool) with(ctx context.Context, use func(context.Context, *mongo.Client
 	case <-ctx.Done():
 		return database.Rejected(context.Cause(ctx))
 	}
-	if failure := c.failure.Load(); failure != nil {
-		return database.Rejected(shorten(*failure))
-	}
 	r := &request{cancel: cancel}
-	if err = shorten(use(context.WithValue(ctx, requestKey{}, r), c.Client)); !r.sent.Load() {
-		return database.Rejected(err)
+	for {
+		if failure := c.failure.Load(); failure != nil {
+			return database.Rejected(shorten(*failure))
+		}
+		err = shorten(use(context.WithValue(ctx, requestKey{}, r), c.Client))
+		if r.sent.Load() {
+			return err
+		}
+		if !c.conns.await(ctx, err) {
+			return database.Rejected(err)
+		}
 	}
-	return err
 }
 
 // A request is what the command monitor finds in a context, under requestKey.

@@ -11,12 +11,14 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"nines/adapters/internal/connpool"
 	"nines/adapters/internal/wire/database"
 )
 
 // A pool implements [database.Pool].
 type pool struct {
-	db       *sql.DB
+	db       *sql.DB // opens and closes the connections, and keeps none
+	conns    *connpool.Pool[*sql.Conn]
 	schema   string // the database of the tables, if the connections select none
 	guard    *guard // set for an existing cluster
 	node     string
@@ -38,12 +40,17 @@ func newPool(base *mysql.Config, address string, dial database.DialFunc, size in
 	}
 	p.selected = cfg.DBName
 	p.db = sql.OpenDB(connector{cfg, dial})
-	p.db.SetMaxOpenConns(size)
-	p.db.SetMaxIdleConns(size)
-	if p.guard != nil {
-		p.db.SetConnMaxIdleTime(database.MaxIdle)
-	}
+	p.db.SetMaxIdleConns(0)
+	p.conns = connpool.New(connpool.Config[*sql.Conn]{
+		Size: size, MaxIdle: database.MaxIdle, Open: p.db.Conn, Usable: usable,
+		Close: func(c *sql.Conn) { _ = c.Close() }, // an error means that it was already broken
+	})
 	return p, nil
+}
+
+// usable makes the check with which [sql.DB] reuses a connection. It sends nothing.
+func usable(c *sql.Conn) bool {
+	return c.Raw(func(conn any) error { return conn.(driver.SessionResetter).ResetSession(context.Background()) }) == nil
 }
 
 // A connector opens the connections of a pool.
@@ -98,11 +105,11 @@ func (l *lastError) Print(values ...any) {
 // with invokes the callback with one connection, because [sql.DB] may retry a statement and [sql.Conn]
 // never does.
 func (p *pool) with(ctx context.Context, use func(*sql.Conn) error) error {
-	c, err := p.db.Conn(ctx)
+	c, err := p.conns.Acquire(ctx)
 	if err != nil {
 		return database.Rejected(explain(err))
 	}
-	defer c.Close()
+	defer p.conns.Release(c)
 	return explain(use(c))
 }
 
@@ -188,4 +195,7 @@ func (p *pool) eachRow(ctx context.Context, query string, visit func([]sql.RawBy
 }
 
 // Close implements [database.Pool].
-func (p *pool) Close() { _ = p.db.Close() } // an error means that a connection was already broken
+func (p *pool) Close() {
+	p.conns.Close()
+	_ = p.db.Close() // an error means that a connection was already broken
+}

@@ -7,6 +7,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+	"google.golang.org/grpc"
 
 	"nines/adapters/host"
 	"nines/adapters/server/etcd"
@@ -21,7 +22,8 @@ func (s *Server) Open(_ context.Context, all []host.Place, w *host.World) (bench
 	if s.Route != route.Hosts {
 		return nil, nil
 	}
-	cfg := clientv3.Config{Logger: zap.NewNop(), DialOptions: s.dialOptions(), TLS: s.Access.TLS}
+	cfg := clientv3.Config{Logger: zap.NewNop(), TLS: s.Access.TLS}
+	cfg.DialOptions = append(s.dialOptions(), grpc.WithChainUnaryInterceptor(recordDelivery))
 	for _, p := range all {
 		cfg.Endpoints = append(cfg.Endpoints, s.url(p))
 	}

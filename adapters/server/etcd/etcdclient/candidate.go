@@ -42,6 +42,7 @@ func (s *Server) NewCandidate(all []host.Place, keys string, set election.Settin
 		Logger: zap.NewNop(), TLS: s.Access.TLS, DialKeepAliveTime: keepAliveTime, DialKeepAliveTimeout: keepAliveTimeout,
 		DialOptions: []grpc.DialOption{
 			grpc.WithContextDialer(dial),
+			grpc.WithChainUnaryInterceptor(recordDelivery),
 			grpc.WithConnectParams(grpc.ConnectParams{Backoff: redial, MinConnectTimeout: connectTimeout}),
 		},
 	}
@@ -124,9 +125,10 @@ func (c *candidate) Changed() <-chan struct{} { return c.session.Done() }
 
 func (c *candidate) Write(ctx context.Context, op *bench.Op) (election.Written, error) {
 	put := clientv3.OpPut(keyName(c.keys, op.Key), string(stored.Value(op.Arg, op.Size)))
+	ctx, request := trackDelivery(ctx)
 	done, err := c.client.Txn(ctx).If(c.claim).Then(put).Commit()
 	if err != nil {
-		return election.Written{}, classify(err)
+		return election.Written{}, request.rejectIfUnsent(classify(err))
 	}
 	w := election.Written{Node: c.server.memberName(done.Header.MemberId)}
 	if !done.Succeeded {

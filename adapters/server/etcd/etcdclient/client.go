@@ -8,8 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -18,9 +16,6 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/peer"
-	"google.golang.org/grpc/status"
 
 	"nines/adapters/host"
 	"nines/adapters/internal/stored"
@@ -66,19 +61,6 @@ func New(c etcd.Config) *Server {
 // redial is the reconnect backoff. The library's default grows to minutes, which would be measured as
 // the server's downtime.
 var redial = backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1.2, Jitter: 0.2, MaxDelay: 200 * time.Millisecond}
-
-// failFast makes a call fail immediately while there is no connection. By default the library waits for
-// one, which suits a client that knows other nodes but not a session that is pinned to one. Such a
-// failure has the error of the last attempt to connect, whose text can be anything.
-func failFast(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, call grpc.UnaryInvoker, opts ...grpc.CallOption) error {
-	var reached peer.Peer
-	opts = append(slices.Clip(opts), grpc.WaitForReady(false), grpc.Peer(&reached))
-	err := call(ctx, method, req, reply, cc, opts...)
-	if reached.Addr == nil && status.Code(err) == codes.Unavailable {
-		return reconnect.Mark(err, reconnect.ErrBackingOff)
-	}
-	return err
-}
 
 // client returns the client for a node, creating it if necessary.
 func (s *Server) client(at host.Place) (*clientv3.Client, error) {
@@ -218,6 +200,7 @@ func (*session) Close() error { return nil }
 
 // Do implements [bench.Client].
 func (s *session) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err error) {
+	ctx, request := trackDelivery(ctx)
 	key := s.key(op.Key)
 	switch op.Kind {
 	case bench.Read:
@@ -232,7 +215,7 @@ func (s *session) Do(ctx context.Context, op *bench.Op) (r bench.Reply, err erro
 		return r, fmt.Errorf("the etcd adapter does not support %v: %w", op.Kind, bench.ErrRejected)
 	}
 	if err != nil {
-		return bench.Reply{}, classify(err)
+		return bench.Reply{}, request.rejectIfUnsent(classify(err))
 	}
 	return r, nil
 }
@@ -299,15 +282,12 @@ func (s *session) swap(ctx context.Context, key string, op *bench.Op) (bench.Rep
 // After any other error the outcome is unknown. That includes "database space exceeded", which etcd also
 // returns for a write that it has applied.
 func classify(err error) error {
-	for _, none := range []error{rpctypes.ErrTooManyRequests, rpctypes.ErrRequestTooLarge} {
+	for _, none := range []error{rpctypes.ErrTooManyRequests, rpctypes.ErrRequestTooLarge, reconnect.ErrBackingOff} {
 		if errors.Is(err, none) {
 			return fmt.Errorf("%w: %w", err, bench.ErrRejected)
 		}
 	}
 	if rejectedByLearner(err) {
-		return fmt.Errorf("%w: %w", err, bench.ErrRejected)
-	}
-	if strings.Contains(err.Error(), "Error while dialing") { // never sent; gRPC has no status code for this
 		return fmt.Errorf("%w: %w", err, bench.ErrRejected)
 	}
 	return err

@@ -41,11 +41,12 @@ func (s *session) transact(ctx context.Context, op *bench.Op) (bench.Reply, erro
 	for _, w := range effect.Writes {
 		puts = append(puts, clientv3.OpPut(s.key(w.Key), string(storedForm(w.Value))))
 	}
+	ctx, commit := trackDelivery(ctx) // the reads have no effect
 	done, err := s.client.Txn(ctx).If(unchanged...).Then(puts...).Commit()
 	if err == nil && !done.Succeeded {
 		err = fmt.Errorf("a key changed after it was read: %w", bench.ErrAborted)
 	}
-	return reply, err
+	return reply, commit.rejectIfUnsent(err)
 }
 
 // snapshot reads the keys of micros at one revision. It returns their values in the encoding of package

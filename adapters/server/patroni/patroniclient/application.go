@@ -36,7 +36,7 @@ func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (ben
 		return nil, err
 	}
 	a := &application{table: database.Table{Name: patroni.Table, Prefix: w.Keys}, isolation: s.Isolation, nodes: w.Nodes, wait: s.Wait}
-	a.pool, err = pool(to, s.Pool, nil, func(ctx context.Context, c *pgx.Conn) error { return recordNode(ctx, c, all) })
+	a.pool, err = pool(to, s.Pool, func(ctx context.Context, c *pgx.Conn) error { return recordNode(ctx, c, all) })
 	if err != nil {
 		return nil, fmt.Errorf("client on the route %s: %w", s.Route, err)
 	}
@@ -191,7 +191,7 @@ func (r *appSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) 
 	if node, ok := c.Conn().PgConn().CustomData()[nodeKey].(int); ok && node >= 0 {
 		r.node = node
 	}
-	return pgpool.Do(ctx, c, r.table, r.isolation, op)
+	return pgpool.Do(ctx, c.Conn(), r.table, r.isolation, op)
 }
 
 func (a *application) acquire(ctx context.Context) (*pgxpool.Conn, error) {

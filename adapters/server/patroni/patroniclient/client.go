@@ -13,11 +13,9 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/pgpool"
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/adapters/server/patroni"
@@ -33,15 +31,18 @@ type Server struct {
 	mu      sync.Mutex
 	nodes   map[string]*node
 	proxies []*route.Program
-	pools   []*pgxpool.Pool
+	pools   []closer
 	closed  bool
 }
+
+// A closer is a connection pool.
+type closer interface{ Close() }
 
 // errClosed is returned after Close.
 var errClosed = errors.New("the clients are closed")
 
 // own registers a new pool for Close to close, or closes it now if s is closed. The caller holds s.mu.
-func (s *Server) own(p *pgxpool.Pool) error {
+func (s *Server) own(p closer) error {
 	if s.closed {
 		p.Close()
 		return errClosed
@@ -82,7 +83,7 @@ func (s *Server) node(at host.Place) (*node, error) {
 	}
 	n := &node{Place: at, store: newStore(at)}
 	var err error
-	if n.status, err = pool(connURL(nodeTimeout, at.ClientAt(patroni.Port)), 2, nil, nil); err != nil {
+	if n.status, err = pool(connURL(nodeTimeout, at.ClientAt(patroni.Port)), 2, nil); err != nil {
 		return nil, fmt.Errorf("client of node %s: %w", at.Name, err)
 	}
 	if err := s.own(n.status); err != nil {
@@ -109,16 +110,13 @@ func connURL(connectTimeout time.Duration, hosts ...string) *url.URL {
 	return u
 }
 
-// pool returns a connection pool of the given size. It connects with dial, if that is not nil.
-func pool(at *url.URL, most int, dial pgconn.DialFunc, connected func(context.Context, *pgx.Conn) error) (*pgxpool.Pool, error) {
+// pool returns a connection pool of the given size.
+func pool(at *url.URL, most int, connected func(context.Context, *pgx.Conn) error) (*pgxpool.Pool, error) {
 	cfg, err := pgxpool.ParseConfig(at.String())
 	if err != nil {
 		return nil, err
 	}
 	cfg.MaxConns, cfg.AfterConnect = int32(most), connected
-	if dial != nil {
-		cfg.ConnConfig.DialFunc = dial
-	}
 	return pgxpool.NewWithConfig(context.Background(), cfg)
 }
 
@@ -131,10 +129,27 @@ func (s *Server) Close() error {
 		n.store.close()
 	}
 	s.mu.Unlock()
-	pgpool.Close(pools...)
+	closePools(pools)
 	errs := []error{s.dcs.Close()}
 	for _, p := range proxies {
 		errs = append(errs, p.Close())
 	}
 	return errors.Join(errs...)
+}
+
+// closePools does not wait for a silent server: pgx gives such a server 15 s to acknowledge the cancellation of a query.
+func closePools(pools []closer) {
+	var all sync.WaitGroup
+	for _, p := range pools {
+		all.Go(p.Close)
+	}
+	closed := make(chan struct{})
+	go func() {
+		all.Wait()
+		close(closed)
+	}()
+	select {
+	case <-closed:
+	case <-time.After(nodeTimeout):
+	}
 }

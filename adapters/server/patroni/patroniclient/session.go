@@ -3,8 +3,8 @@ package patroniclient
 import (
 	"context"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"nines/adapters/host"
 	"nines/adapters/internal/pgpool"
@@ -31,7 +31,6 @@ func (s *Server) ScanReplica(ctx context.Context, at host.Place, keys string, vi
 // A nodePool is the connections of co-located sessions to a node.
 type nodePool struct {
 	database.Pool
-	conns  *pgxpool.Pool
 	server *Server
 	node   string
 }
@@ -41,19 +40,21 @@ func (s *Server) openPool(at host.Place, dial database.DialFunc, _ int) (databas
 	if at.Dial != nil { // a session reaches its own node from that node's network too
 		dial = at.Dial
 	}
-	conns, err := pool(connURL(nodeTimeout, at.ClientAt(patroni.Port)), nodePoolSize, pgconn.DialFunc(dial), nil)
+	cfg, err := pgx.ParseConfig(connURL(nodeTimeout, at.ClientAt(patroni.Port)).String())
 	if err != nil {
 		return nil, err
 	}
+	cfg.DialFunc = pgconn.DialFunc(dial)
+	conns := pgpool.Plain(cfg, nodePoolSize, s.Isolation)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return &nodePool{pgpool.Plain(conns, s.Isolation), conns, s, at.Name}, s.own(conns)
+	return &nodePool{conns, s, at.Name}, s.own(conns)
 }
 
 // Role implements [database.Pool]. The primary is the leader according to the node's Patroni.
 func (p *nodePool) Role(ctx context.Context) (database.Role, error) {
-	role := database.Role{NamesPrimary: true}
-	err := p.conns.QueryRow(ctx, `select not pg_is_in_recovery()`).Scan(&role.Writable)
+	inRecovery, err := p.Query(ctx, `select pg_is_in_recovery()`)
+	role := database.Role{NamesPrimary: true, Writable: err == nil && inRecovery == "f"}
 	if leader := p.server.named(p.server.named(p.node).lastLeader()); leader != nil {
 		role.Primary = leader.ClientAt(patroni.Port)
 	}

@@ -56,8 +56,8 @@ type node struct {
 	sentinel *goredis.SentinelClient
 
 	// Server.mu guards these.
-	to         map[string]*goredis.Client // connections from this node, by address
-	sentinelID string                     // set when the node is replaced
+	to         map[string]*pool // connections from this node, by address
+	sentinelID string           // set when the node is replaced
 }
 
 // nodeTimeout is the timeout of co-located sessions. It is shorter than an application's would be, so
@@ -84,7 +84,7 @@ func (s *Server) node(at host.Place) *node {
 	if n := s.nodes[at.Name]; n != nil {
 		return n
 	}
-	n := &node{Place: at, to: make(map[string]*goredis.Client)}
+	n := &node{Place: at, to: make(map[string]*pool)}
 	n.server = newClient(s.options(at.ClientAt(redis.Port), 1))
 	n.sentinel = goredis.NewSentinelClient(s.options(at.ClientAt(redis.SentinelPort), 1))
 	n.sentinel.AddHook(dialErrorHook{})
@@ -98,6 +98,7 @@ func options(address string, connections int) *goredis.Options {
 	return &goredis.Options{
 		Addr: address, MaxRetries: -1, DialerRetries: 1, PoolSize: connections, PipelinePoolSize: -1,
 		DialTimeout: nodeTimeout, ReadTimeout: nodeTimeout, ContextTimeoutEnabled: true,
+		DisableIdentity:          true,                                                              // CLIENT SETINFO needs a permission, and each denial would appear in the ACL log
 		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled}, // a Redis Cloud feature that would leak a goroutine
 	}
 }
@@ -109,6 +110,7 @@ func (s *Server) options(address string, connections int) *goredis.Options {
 	return o
 }
 
+// newClient returns a client for requests that are sent one after another. Concurrent ones need a [pool].
 func newClient(o *goredis.Options) *goredis.Client {
 	c := goredis.NewClient(o)
 	c.AddHook(dialErrorHook{})
@@ -119,17 +121,15 @@ func newClient(o *goredis.Options) *goredis.Client {
 func (s *Server) connections(from *node, to string) (*goredis.Client, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if c := from.to[to]; c != nil {
-		return c, nil
+	if p := from.to[to]; p != nil {
+		return p.client, nil
 	}
 	for _, p := range s.all {
 		if p.ClientAt(redis.Port) == to {
-			const many = 10_000 // the limiter bounds the connections instead
-			o := s.options(to, many)
+			o := s.options(to, 2*sessionConnections)
 			o.Dialer = from.Dial
-			c := newClient(o)
-			from.to[to] = c
-			return c, nil
+			from.to[to] = newPool(o)
+			return from.to[to].client, nil
 		}
 	}
 	return nil, fmt.Errorf("no Sentinel has named a master yet: %w", bench.ErrRejected)
@@ -156,8 +156,8 @@ func (s *Server) Close() error {
 	}
 	for _, n := range s.nodes {
 		errs = append(errs, n.server.Close(), n.sentinel.Close())
-		for _, c := range n.to {
-			errs = append(errs, c.Close())
+		for _, p := range n.to {
+			p.close()
 		}
 	}
 	clear(s.nodes)

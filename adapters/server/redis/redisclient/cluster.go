@@ -3,7 +3,6 @@ package redisclient
 import (
 	"context"
 	"encoding/hex"
-	"errors"
 	"math"
 	"slices"
 	"strings"
@@ -52,7 +51,7 @@ type cluster struct {
 
 // A peer is the state of the requests to one address, other than those of the sessions.
 type peer struct {
-	client     *goredis.Client
+	pool       *pool
 	asked      time.Time // when the last poll began
 	merged     time.Time // when the poll began whose view was merged last
 	refreshing bool
@@ -82,10 +81,9 @@ func (c *cluster) newNodeClient(given *goredis.Options) *goredis.Client {
 	address, _ := hex.DecodeString(strings.TrimSuffix(given.Addr, aliasPort)) // the router knows only aliases
 	o := c.options(string(address))
 	o.PoolSize = unlimited
-	o.MaxIdleConns = 2 * c.limit
-	client := newClient(o)
-	client.AddHook(nodeHook{c, client, string(address)})
-	return client
+	p := newPool(o, func(client *goredis.Client) goredis.Hook { return nodeHook{c, client, string(address)} })
+	context.AfterFunc(c.ctx, p.close) // if the router drops the client before that, its connections expire
+	return p.client
 }
 
 // slots returns the router's map.
@@ -121,9 +119,9 @@ func (c *cluster) peer(address string) *peer {
 	if c.peers[address] == nil {
 		o := c.options(address)
 		o.PoolSize = peerConnections
-		c.peers[address] = &peer{client: newClient(o)}
+		c.peers[address] = &peer{pool: newPool(o)}
 		if c.ctx.Err() != nil {
-			_ = c.peers[address].client.Close() // it has no connections yet
+			c.peers[address].pool.close()
 		}
 	}
 	return c.peers[address]
@@ -133,7 +131,7 @@ func (c *cluster) peer(address string) *peer {
 func (c *cluster) node(address string) *goredis.Client {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.peer(address).client
+	return c.peer(address).pool.client
 }
 
 // poll requests the view of the node at an address, and routes the following requests accordingly. The view is nil
@@ -144,7 +142,7 @@ func (c *cluster) poll(ctx context.Context, address string) (topology.View, erro
 	p := c.peer(address)
 	p.asked = asked
 	c.mu.Unlock()
-	v, err := c.query(ctx, p.client)
+	v, err := c.query(ctx, p.pool.client)
 	if c.record(address, asked, v, err) {
 		c.reload()
 	}
@@ -255,12 +253,11 @@ func (c *cluster) shardMap() *shard.Map {
 func (c *cluster) close() error {
 	c.mu.Lock()
 	c.cancel()
-	var errs []error
 	for _, p := range c.peers {
-		errs = append(errs, p.client.Close())
+		p.pool.close()
 	}
 	c.mu.Unlock()
-	errs = append(errs, c.router.Close())
+	err := c.router.Close()
 	c.polls.Wait()
-	return errors.Join(errs...)
+	return err
 }

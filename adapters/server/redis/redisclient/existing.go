@@ -47,31 +47,31 @@ type There struct {
 	unidentified []host.Place // the endpoints, until one has said whether it is a Sentinel
 	inspected    bool         // DetectSentinels has asked the endpoints for their modes
 
-	mu      sync.Mutex
-	clients map[string]*goredis.Client // by node name
-	modes   map[string]string          // the mode of each node that has been identified
-	wrote   map[string]int             // the keys that may exist, and how many writes may have created each
+	mu    sync.Mutex
+	pools map[string]*pool  // by node name
+	modes map[string]string // the mode of each node that has been identified
+	wrote map[string]int    // the keys that may exist, and how many writes may have created each
 }
 
 // NewThere returns an adapter for an existing Redis. It uses only the client settings of c.
 func NewThere(c redis.Config, a redis.Access) *There {
 	silenceLibrary()
-	return &There{Config: c, access: a, clients: make(map[string]*goredis.Client), modes: make(map[string]string), wrote: make(map[string]int)}
+	return &There{Config: c, access: a, pools: make(map[string]*pool), modes: make(map[string]string), wrote: make(map[string]int)}
 }
 
 // connections limits the connections per node, to leave enough for other clients.
 const connections = 64
 
-func (s *There) client(at host.Place) *goredis.Client {
+func (s *There) pool(at host.Place) *pool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if c := s.clients[at.Name]; c != nil {
-		return c
+	if s.pools[at.Name] == nil {
+		s.pools[at.Name] = s.newPool(at)
 	}
-	c := s.newClient(at)
-	s.clients[at.Name] = c
-	return c
+	return s.pools[at.Name]
 }
+
+func (s *There) client(at host.Place) *goredis.Client { return s.pool(at).client }
 
 // Dial implements [nines/adapters/server.Server].
 func (s *There) Dial(_ context.Context, at host.Place, keys string, _ uint64) (bench.Client, error) {
@@ -110,8 +110,8 @@ func (s *There) clientFor(ctx context.Context, at host.Place) (*goredis.Client, 
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if c := s.clients[s.reigns.Newest()]; c != nil {
-		return c, nil
+	if p := s.pools[s.reigns.Newest()]; p != nil {
+		return p.client, nil
 	}
 	return nil, fmt.Errorf("%s is a replica, and no other endpoint claims to be the master: %w", at.Name, bench.ErrRejected)
 }
@@ -166,16 +166,19 @@ func (s *There) Status(ctx context.Context, at host.Place) (bench.Status, error)
 }
 
 // Command sends a command to one node, and returns its reply as go-redis decodes it.
-func (s *There) Command(ctx context.Context, at host.Place, words []string) (any, error) {
+func (s *There) Command(ctx context.Context, at host.Place, words []string) (reply any, err error) {
 	args := make([]any, len(words))
 	for i, w := range words {
 		args[i] = w
 	}
-	c := s.client(at)
-	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) > c.Options().ReadTimeout { // a setup step may take that long
-		c = c.WithTimeout(time.Until(deadline) + nodeTimeout)
-	}
-	return c.Do(ctx, args...).Result()
+	err = s.pool(at).with(ctx, func(c *goredis.Client) error {
+		if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) > c.Options().ReadTimeout { // a setup step may take that long
+			c = c.WithTimeout(time.Until(deadline) + nodeTimeout)
+		}
+		reply, err = c.Do(ctx, args...).Result()
+		return err
+	})
+	return reply, err
 }
 
 // Clean implements [nines/adapters/server.Cleaner]. It deletes the recorded keys on the master instead
@@ -234,8 +237,8 @@ func sample(keys []string) []string { return keys[:min(10, len(keys))] }
 func (s *There) Close() error {
 	s.mu.Lock()
 	var errs []error
-	for _, c := range s.clients {
-		errs = append(errs, c.Close())
+	for _, p := range s.pools {
+		p.close()
 	}
 	s.mu.Unlock()
 	if t := s.sentinels.Load(); t != nil {

@@ -48,10 +48,10 @@ func (s *There) findCluster(ctx context.Context, places []host.Place) *cluster {
 	defer cancel()
 	var all sync.WaitGroup
 	for _, at := range places {
-		client := s.newClient(at)
-		context.AfterFunc(ctx, func() { _ = client.Close() }) // ends a request that is waiting
+		p := s.newPool(at)
+		context.AfterFunc(ctx, p.close) // ends a request that is waiting
 		all.Go(func() {
-			if id, err := identify(ctx, client); err == nil {
+			if id, err := identify(ctx, p.client); err == nil {
 				if id.mode == clusterMode {
 					s.useCluster(at)
 				}

@@ -18,12 +18,12 @@ import (
 // waits this long even for a request that its caller has abandoned.
 const responseTimeout = 10 * time.Second
 
-// newClient returns a client for a node, which connects on demand.
-func (s *There) newClient(at host.Place) *goredis.Client {
+// newPool returns a pool for a node, which connects on demand.
+func (s *There) newPool(at host.Place) *pool {
 	o := options(at.ClientAt(redis.Port), connections)
 	o.ReadTimeout = max(responseTimeout, s.Timeout)
 	s.configure(o, at)
-	return newClient(o)
+	return newPool(o)
 }
 
 // awaitCalls waits briefly for abandoned calls to return. It does not wait for all of them, because a
@@ -45,7 +45,7 @@ func (*There) MaxInFlight() int { return connections }
 
 // NewConn returns a client for a node that shares no connection with the sessions.
 func (s *There) NewConn(_ context.Context, at host.Place, keys string) (reconnect.Conn, error) {
-	return &spareConn{s, at.Name, keys, s.newClient(at)}, nil
+	return &spareConn{s, at.Name, keys, s.newPool(at)}, nil
 }
 
 // A spareConn implements [reconnect.Conn].
@@ -53,11 +53,11 @@ type spareConn struct {
 	server *There
 	node   string
 	keys   string
-	client *goredis.Client
+	pool   *pool
 }
 
 func (c *spareConn) Probe(ctx context.Context) error {
-	client := c.client
+	client := c.pool.client
 	if c.server.cluster.Load() != nil { // every node redirects, so any role will do; such a connection is never swapped
 		defer context.AfterFunc(ctx, c.Close)() // ends a request that is waiting
 		_, err := identify(ctx, client)
@@ -77,9 +77,9 @@ func (c *spareConn) Probe(ctx context.Context) error {
 func (c *spareConn) Swap() {
 	c.server.mu.Lock()
 	defer c.server.mu.Unlock()
-	if old := c.server.clients[c.node]; old != nil {
-		c.server.clients[c.node], c.client = c.client, old
+	if old := c.server.pools[c.node]; old != nil {
+		c.server.pools[c.node], c.pool = c.pool, old
 	}
 }
 
-func (c *spareConn) Close() { _ = c.client.Close() } // Close fails only if a socket is already closed
+func (c *spareConn) Close() { c.pool.close() }

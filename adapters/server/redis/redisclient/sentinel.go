@@ -112,10 +112,10 @@ func (s *There) detect(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.sentinels.Store(t)
-	for _, c := range s.clients { // these connect to the Sentinels themselves
-		_ = c.Close()
+	for _, p := range s.pools { // these connect to the Sentinels themselves
+		p.close()
 	}
-	clear(s.clients)
+	clear(s.pools)
 	return nil
 }
 
@@ -232,6 +232,13 @@ func (t *sentinels) dialer(node string, dial func(context.Context, string, strin
 type masterConn struct {
 	net.Conn
 	sentinels *sentinels
+}
+
+// isCurrent reports whether the connection is still open.
+func (c *masterConn) isCurrent() bool {
+	c.sentinels.mu.Lock()
+	defer c.sentinels.mu.Unlock()
+	return c.sentinels.conns[c]
 }
 
 // Close implements [net.Conn].

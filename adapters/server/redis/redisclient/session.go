@@ -42,14 +42,18 @@ type answer struct {
 // is canceled, so the call runs on a goroutine that Do can abandon.
 func (s *session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	own, answered := *op, make(chan answer, 1)
+	key := &trackedKey{name: keyName(s.keys, op.Key)}
 	s.calls.Go(func() {
-		r, err := s.perform(ctx, &own)
+		r, err := s.perform(ctx, key, &own)
 		answered <- answer{r, err}
 	})
 	select {
 	case a := <-answered:
 		return a.Reply, a.err
 	case <-ctx.Done():
+		if key.withdraw() {
+			return bench.Reply{}, unsent(context.Cause(ctx))
+		}
 		return bench.Reply{}, context.Cause(ctx)
 	}
 }
@@ -57,13 +61,13 @@ func (s *session) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 // A sender sends the command of an operation on one key. It also waits for the replicas that the request needs.
 type sender func(ctx context.Context, key string, r *request) error
 
-func (s *session) perform(ctx context.Context, op *bench.Op) (bench.Reply, error) {
+func (s *session) perform(ctx context.Context, key *trackedKey, op *bench.Op) (bench.Reply, error) {
 	if send := s.clusterSender(); send != nil {
-		return s.performWith(ctx, send, op)
+		return s.performWith(ctx, send, key, op)
 	}
 	c, err := s.client(ctx)
 	if send := s.clusterSender(); send != nil { // the node has only now been identified
-		return s.performWith(ctx, send, op)
+		return s.performWith(ctx, send, key, op)
 	}
 	if err != nil {
 		return bench.Reply{}, err
@@ -75,7 +79,7 @@ func (s *session) perform(ctx context.Context, op *bench.Op) (bench.Reply, error
 		}
 		defer release()
 	}
-	return s.performWith(ctx, func(ctx context.Context, _ string, r *request) error { return sendTo(ctx, c, r) }, op)
+	return s.performWith(ctx, func(ctx context.Context, _ string, r *request) error { return sendTo(ctx, c, r) }, key, op)
 }
 
 // clusterSender returns nil unless the nodes are known to be a Redis Cluster.
@@ -89,27 +93,29 @@ func (s *session) clusterSender() sender {
 // keyName returns the name of a key on the server.
 func keyName(prefix string, key uint64) string { return fmt.Sprintf("%s%016x", prefix, key) }
 
-func (s *session) performWith(ctx context.Context, send sender, op *bench.Op) (r bench.Reply, err error) {
-	key := keyName(s.keys, op.Key)
+func (s *session) performWith(ctx context.Context, send sender, key *trackedKey, op *bench.Op) (r bench.Reply, err error) {
 	if op.Kind != bench.Read && s.onWrite != nil {
-		s.onWrite(key, 1)
+		s.onWrite(key.name, 1)
 		defer func() {
 			if errors.Is(err, bench.ErrRejected) {
-				s.onWrite(key, -1)
+				s.onWrite(key.name, -1)
 			}
 		}()
 	}
 	switch op.Kind {
 	case bench.Read:
 		get := goredis.NewStringCmd(ctx, "get", key)
-		err = send(ctx, key, &request{command: get, kind: op.Kind})
+		err = send(ctx, key.name, &request{command: get, kind: op.Kind})
 		r, err = decodeValue([]byte(get.Val()), err)
 	case bench.Write:
-		err = send(ctx, key, &request{command: newWrite(ctx, op, "set", key), kind: op.Kind, wait: s.wait})
+		err = send(ctx, key.name, &request{command: newWrite(ctx, key, op, "set", key), kind: op.Kind, wait: s.wait})
 	case bench.CAS:
 		r, err = s.swap(ctx, send, key, op)
 	default:
 		return r, fmt.Errorf("the redis adapter does not support %v: %w", op.Kind, bench.ErrRejected)
+	}
+	if err != nil && key.withdraw() {
+		return bench.Reply{}, unsent(err)
 	}
 	if err != nil {
 		return bench.Reply{}, classify(op.Kind, err)
@@ -153,13 +159,13 @@ return found`
 
 // swap performs a compare-and-swap as a Lua script, which is atomic. All values of a key have the same
 // size, so the expected value is fully known.
-func (s *session) swap(ctx context.Context, send sender, key string, op *bench.Op) (bench.Reply, error) {
+func (s *session) swap(ctx context.Context, send sender, key *trackedKey, op *bench.Op) (bench.Reply, error) {
 	expect := ""
 	if op.Expect != bench.IdleValue {
 		expect = string(stored.Value(op.Expect, op.Size))
 	}
-	got := newWrite(ctx, op, "eval", casScript, 1, key, expect)
-	if err := send(ctx, key, &request{command: got, kind: op.Kind, wait: s.wait}); err != nil {
+	got := newWrite(ctx, key, op, "eval", casScript, 1, key, expect)
+	if err := send(ctx, key.name, &request{command: got, kind: op.Kind, wait: s.wait}); err != nil {
 		return bench.Reply{}, err
 	}
 	text, err := got.Text()
@@ -173,28 +179,46 @@ func (s *session) swap(ctx context.Context, send sender, key string, op *bench.O
 // client would resend it after a lost response, and so could overwrite a later write.
 type write struct {
 	*goredis.Cmd
-	value *trackedValue
+	key *trackedKey
 }
 
-// newWrite returns a command whose last argument is the value of op.
-func newWrite(ctx context.Context, op *bench.Op, args ...any) *write {
-	v := &trackedValue{text: string(stored.Value(op.Arg, op.Size))}
-	return &write{goredis.NewCmd(ctx, append(args, v)...), v}
+// newWrite returns a command whose last argument is the value of op. The key is among args.
+func newWrite(ctx context.Context, key *trackedKey, op *bench.Op, args ...any) *write {
+	return &write{goredis.NewCmd(ctx, append(args, stored.Value(op.Arg, op.Size))...), key}
 }
 
 // NoRetry implements [goredis.Cmder].
-func (w *write) NoRetry() bool { return w.value.sent.Load() }
+func (w *write) NoRetry() bool { return w.key.state.Load() != keyPending }
 
-// A trackedValue is a command argument that records whether it has been sent.
-type trackedValue struct {
-	text string
-	sent atomic.Bool
+// A trackedKey is a command argument that records whether its command has been written to a connection.
+type trackedKey struct {
+	name  string
+	state atomic.Int32
 }
 
+// The states of a trackedKey. It leaves keyPending only once.
+const (
+	keyPending = iota
+	keySent
+	keyWithdrawn
+)
+
 // MarshalBinary implements [encoding.BinaryMarshaler].
-func (v *trackedValue) MarshalBinary() ([]byte, error) {
-	v.sent.Store(true)
-	return []byte(v.text), nil
+func (k *trackedKey) MarshalBinary() ([]byte, error) {
+	k.state.CompareAndSwap(keyPending, keySent)
+	if k.state.Load() == keyWithdrawn {
+		return nil, errNotSent
+	}
+	return []byte(k.name), nil
+}
+
+// String returns the name, from which go-redis computes the slot.
+func (k *trackedKey) String() string { return k.name }
+
+// withdraw reports whether the command has not been sent. If so, it never will be.
+func (k *trackedKey) withdraw() bool {
+	k.state.CompareAndSwap(keyPending, keyWithdrawn)
+	return k.state.Load() == keyWithdrawn
 }
 
 func decodeValue(v []byte, err error) (bench.Reply, error) {
