@@ -29,22 +29,7 @@ func onTerminal(t *testing.T, typed string, args ...string) (screen string, code
 // answerPrompt is onTerminal for a user who types only when the prompt has appeared.
 func answerPrompt(t *testing.T, prompt, typed string, args ...string) (screen string, code int) {
 	t.Helper()
-	user, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer user.Close()
-	number, err := unix.IoctlGetInt(int(user.Fd()), unix.TIOCGPTN)
-	if err == nil {
-		err = unix.IoctlSetPointerInt(int(user.Fd()), unix.TIOCSPTLCK, 0)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	tty, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
+	user, tty := openTerminal(t, 100, 30)
 	shown := make(chan []byte)
 	go func() { // ends with EIO when the terminal is closed
 		var text []byte

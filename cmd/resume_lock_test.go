@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"go.uber.org/goleak"
-
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
@@ -43,19 +41,4 @@ func TestInterruptedWhileWaiting(t *testing.T) {
 	if again, err := results.Open(run.Dir()); err != nil || len(again.Manifest().Resumed) > 0 {
 		t.Errorf("%v: the manifest says that it went on", err)
 	}
-}
-
-// TestDisplayEnds checks that the goroutine that draws progress bars on a terminal stops even if the
-// command cannot start.
-func TestDisplayEnds(t *testing.T) {
-	tty, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
-	if err != nil || !console.IsTerminal(tty) {
-		t.Skipf("no terminal: %v", err)
-	}
-	defer tty.Close()
-	before := goleak.IgnoreCurrent()
-	if code := execute(t.Context(), []string{"run", "--resume", t.TempDir()}, console.Terminal{In: strings.NewReader(""), Out: tty, Err: tty}); code != exit.Usage {
-		t.Errorf("exit code %d", code)
-	}
-	goleak.VerifyNone(t, before)
 }

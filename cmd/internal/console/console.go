@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"io"
 	"os"
+	"runtime"
 	"time"
 
 	"golang.org/x/term"
@@ -31,10 +32,39 @@ func IsTerminal(w io.Writer) bool {
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
+// hasEscapes reports whether w is a terminal that interprets escape sequences. One without a type may not, except on
+// Windows, whose consoles set none.
+func hasEscapes(w io.Writer) bool {
+	switch os.Getenv("TERM") {
+	case "dumb", "unknown":
+		return false
+	case "":
+		return runtime.GOOS == "windows" && IsTerminal(w)
+	}
+	return IsTerminal(w)
+}
+
+// canRedraw reports whether w can show progress bars. They need cursor movements, a known width, and a row besides the
+// cursor's.
+func canRedraw(w io.Writer) bool {
+	columns, rows := size(w)
+	return hasEscapes(w) && columns > 0 && rows > 1
+}
+
+// size returns zeros if w is not a terminal, or has no size.
+func size(w io.Writer) (columns, rows int) {
+	if f, ok := Styled(w).(*os.File); ok {
+		if columns, rows, err := term.GetSize(int(f.Fd())); err == nil {
+			return columns, rows
+		}
+	}
+	return 0, 0
+}
+
 // ReportView returns the width and colour settings for printing a summary to w, with links to further
 // output.
 func ReportView(w io.Writer, rest ...report.Place) report.View {
-	colour := IsTerminal(w) && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"
+	colour := hasEscapes(w) && os.Getenv("NO_COLOR") == ""
 	v := report.View{Colour: colour, Rest: rest}
 	if IsTerminal(w) {
 		v.Width = Width(w)
@@ -55,10 +85,8 @@ type Mode struct {
 
 // Width returns the width of the terminal, or 100 if w is not one.
 func Width(w io.Writer) int {
-	if f, ok := Styled(w).(*os.File); ok {
-		if n, _, err := term.GetSize(int(f.Fd())); err == nil && n > 0 {
-			return n
-		}
+	if columns, _ := size(w); columns > 0 {
+		return columns
 	}
 	return 100
 }

@@ -17,11 +17,11 @@ import (
 )
 
 // A Display shows the progress of a run. On a terminal it draws a bar for each running trial, below a
-// line for each finished one. Elsewhere it prints only lines.
+// line for each finished one. Elsewhere, and on a terminal that cannot redraw a line, it prints only lines.
 type Display struct {
 	out   io.Writer
 	width int
-	bars  *mpb.Progress // nil if the output is not a terminal
+	bars  *mpb.Progress // nil if the output cannot show bars
 
 	nested bool // another display owns the bars
 
@@ -42,7 +42,7 @@ func NewDisplay(out io.Writer, quiet bool) *Display {
 		out = io.Discard
 	}
 	d := &Display{out: out, width: Width(out)}
-	if IsTerminal(out) {
+	if canRedraw(out) {
 		d.bars = mpb.New(mpb.WithOutput(Styled(out)), mpb.WithWidth(d.barWidth()))
 	}
 	return d
@@ -91,7 +91,7 @@ func (d *Display) LineOnce(format string, args ...any) {
 	}
 }
 
-// progressInterval is the minimum time between progress lines when there is no terminal.
+// progressInterval is the minimum time between progress lines when there are no bars.
 const progressInterval = 5 * time.Second
 
 // Progress prints a progress line with the remaining time, unless one was printed recently or the text

@@ -16,7 +16,7 @@ import (
 // the trials. A nil Overall ignores Stage and Advance.
 type Overall struct {
 	began time.Time
-	bar   *mpb.Bar // nil if the output is not a terminal
+	bar   *mpb.Bar // nil if the output cannot show bars
 
 	mu         sync.Mutex
 	title      string

@@ -23,7 +23,7 @@ import (
 // A TrialProgress shows the progress of one trial on a [Display]. The caller closes it.
 type TrialProgress struct {
 	Display  *Display
-	bar      *mpb.Bar // nil if the output is not a terminal
+	bar      *mpb.Bar // nil if the output cannot show bars
 	Title    string   // identifies the trial
 	warmup   time.Duration
 	total    time.Duration // warm-up and measured period
