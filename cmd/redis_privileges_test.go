@@ -40,12 +40,12 @@ func (s *standalone) allow(t *testing.T, rules []string) {
 	}
 }
 
-// wantServed runs a watch and a run as the user app, and checks that no request is refused. It returns their output.
-func wantServed(t *testing.T, endpoints, credentials string) (outputs []string) {
+// wantServed runs a watch and a run with the credentials, and checks that no request is refused. It returns their output.
+func wantServed(t *testing.T, system, endpoints, credentials string) (outputs []string) {
 	t.Helper()
 	for trial, command := range map[string]string{
-		"redis":   "watch redis --for 1s",
-		"redis-1": "run steady --systems redis --duration 1s --rate 20 --repeat 1 --set warmup=0s --set workload.keys=5",
+		system:        "watch " + system + " --for 1s",
+		system + "-1": "run steady --systems " + system + " --duration 1s --rate 20 --repeat 1 --set warmup=0s --set workload.keys=5",
 	} {
 		p := startNines(t, append(strings.Fields(command), "--endpoints", endpoints, "--credentials", credentials)...)
 		code := p.wait(t)
@@ -70,22 +70,23 @@ func TestDocumentedPrivilegesOfRedisCluster(t *testing.T) {
 	if released := "~nines/* +get +set +del +exists +cluster|nodes +asking"; strings.Join(rules, " ") != released {
 		t.Errorf("the manual asks for %q, but the users of a release have only %s", rules, released)
 	}
-	for announced, options := range map[string]string{
-		"localhost": "--cluster-announce-hostname localhost --cluster-preferred-endpoint-type hostname",
-		"127.0.0.1": "",
+	for _, c := range []struct{ program, announced, options string }{
+		{"redis-server", "localhost", "--cluster-announce-hostname localhost --cluster-preferred-endpoint-type hostname"},
+		{"redis-server", "127.0.0.1", ""},
+		{"valkey-server", "localhost", "--cluster-announce-hostname localhost --cluster-preferred-endpoint-type hostname"},
 	} {
-		t.Run(announced, func(t *testing.T) {
+		t.Run(c.program+" "+c.announced, func(t *testing.T) {
 			t.Parallel()
 			certificates := nodetest.NewCertificates(t, "localhost", "cache")
-			nodes, addresses := redisClusterWithTLS(t, certificates, strings.Fields(options))
+			nodes, addresses := redisClusterWithTLS(t, c.program, certificates, strings.Fields(c.options))
 			for _, s := range nodes {
 				s.allow(t, rules)
 			}
 			endpoints := "rediss://app@" + strings.Replace(nodetest.Balancer(t, addresses...), "127.0.0.1", "localhost", 1)
 			credentials := credentialsFile(t, "REDISCLI_AUTH=madeup", "NINES_REDIS_CACERT="+certificates.CA)
-			for _, out := range wantServed(t, endpoints, credentials) {
+			for _, out := range wantServed(t, "redis", endpoints, credentials) {
 				for i, address := range addresses {
-					if want := fmt.Sprintf("s%d: n%[1]d (%s)\n", i+1, strings.Replace(address, "127.0.0.1", announced, 1)); !strings.Contains(out, want) {
+					if want := fmt.Sprintf("s%d: n%[1]d (%s)\n", i+1, strings.Replace(address, "127.0.0.1", c.announced, 1)); !strings.Contains(out, want) {
 						t.Errorf("want %q", want)
 					}
 				}
@@ -96,16 +97,17 @@ func TestDocumentedPrivilegesOfRedisCluster(t *testing.T) {
 			if _, errs, code := nines(t, "cleanup", "redis", "--endpoints", endpoints, "--credentials", credentials); code != exit.OK {
 				t.Errorf("cleanup: exit code %d: %s", code, errs)
 			}
+			wantEmptyACLLogs(t, nodes...)
 		})
 	}
 }
 
 // redisClusterWithTLS starts two primaries, and also returns their addresses for TLS.
-func redisClusterWithTLS(t *testing.T, c nodetest.Certificates, options []string) (nodes []*standalone, addresses []string) {
+func redisClusterWithTLS(t *testing.T, program string, c nodetest.Certificates, options []string) (nodes []*standalone, addresses []string) {
 	for i, slots := range [][]string{{"0", "8191"}, {"8192", "16383"}} {
 		secure := newStandalone(t, "redis")
 		bus := newStandalone(t, "redis")
-		s := standaloneRedis(t, slices.Concat(options, []string{
+		s := standaloneRedisOf(t, program, slices.Concat(options, []string{
 			"--cluster-enabled", "yes", "--cluster-port", bus.port, "--tls-cluster", "yes", "--tls-port", secure.port,
 			"--tls-cert-file", c.Cert, "--tls-key-file", c.Key, "--tls-ca-cert-file", c.CA, "--tls-auth-clients", "no",
 		})...)
@@ -122,16 +124,34 @@ func redisClusterWithTLS(t *testing.T, c nodetest.Certificates, options []string
 	return nodes, addresses
 }
 
-func TestDocumentedPrivilegesOfSentinel(t *testing.T) {
+// Only Valkey and later versions of Redis have CLIENT SETINFO, which go-redis sends by default.
+func TestDocumentedPrivilegesOfRedisAndSentinel(t *testing.T) {
 	clitest.Slow(t)
-	master := standaloneRedis(t)
-	master.allow(t, documentedRules(t, "A watch or a run", "A database other than 0"))
-	config := filepath.Join(t.TempDir(), "sentinel.conf")
-	write(t, config, "sentinel monitor main 127.0.0.1 "+master.port+" 1\n")
-	sentinel := standaloneRedis(t, config, "--sentinel")
-	sentinel.allow(t, documentedRules(t, "The user of a Sentinel"))
-	wantServed(t, "redis://app@"+sentinel.address+"/2", credentialsFile(t, "REDISCLI_AUTH=madeup"))
-	if denied := sentinel.do(t, "acl", "log"); strings.Contains(denied, "sentinel|") {
-		t.Errorf("the Sentinel has denied commands:\n%s", denied)
+	for _, program := range []string{"redis-server", "valkey-server"} {
+		t.Run(program, func(t *testing.T) {
+			t.Parallel()
+			master := standaloneRedisOf(t, program)
+			master.allow(t, documentedRules(t, "A watch or a run"))
+			credentials := credentialsFile(t, "REDISCLI_AUTH=madeup")
+			wantServed(t, "redis", "redis://app@"+master.address, credentials)
+			wantEmptyACLLogs(t, master)
+
+			master.allow(t, documentedRules(t, "A database other than 0"))
+			config := filepath.Join(t.TempDir(), "sentinel.conf")
+			write(t, config, "sentinel monitor main 127.0.0.1 "+master.port+" 1\n")
+			sentinel := standaloneRedisOf(t, program, config, "--sentinel")
+			sentinel.allow(t, documentedRules(t, "The user of a Sentinel"))
+			wantServed(t, "redis", "redis://app@"+sentinel.address+"/2", credentials)
+			wantEmptyACLLogs(t, master, sentinel)
+		})
+	}
+}
+
+func wantEmptyACLLogs(t *testing.T, servers ...*standalone) {
+	t.Helper()
+	for _, s := range servers {
+		if denied := s.do(t, "acl", "log"); denied != "" {
+			t.Errorf("%s has denied commands: %s", s.address, strings.Join(strings.Fields(denied), " "))
+		}
 	}
 }

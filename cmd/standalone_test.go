@@ -82,9 +82,14 @@ func (s *standalone) stored(t *testing.T) string {
 }
 
 func standaloneRedis(t *testing.T, args ...string) *standalone {
+	return standaloneRedisOf(t, "redis-server", args...)
+}
+
+// standaloneRedisOf starts redis-server or valkey-server.
+func standaloneRedisOf(t *testing.T, program string, args ...string) *standalone {
 	s := newStandalone(t, "redis")
 	s.cli = []string{testenv.Program(t, "redis-cli"), "-h", "127.0.0.1", "-p", s.port}
-	servertest.Serve(t, s.address, append(append([]string{testenv.Program(t, "redis-server")}, args...), "--bind", "127.0.0.1", "--port", s.port)...)
+	servertest.Serve(t, s.address, append(append([]string{testenv.Program(t, program)}, args...), "--bind", "127.0.0.1", "--port", s.port)...)
 	return s
 }
 
@@ -100,7 +105,9 @@ func standaloneEtcd(t *testing.T, args ...string) *standalone {
 }
 
 // standalonePostgreSQL has a user app and a database shop, which only a connection string selects.
-func standalonePostgreSQL(t *testing.T) *standalone {
+func standalonePostgreSQL(t *testing.T) *standalone { return standalonePostgreSQLWith(t) }
+
+func standalonePostgreSQLWith(t *testing.T, args ...string) *standalone {
 	programs, err := patroni.Config{}.Find()
 	testenv.Require(t, err)
 	asUser := host.AsUser("true")
@@ -109,8 +116,8 @@ func standalonePostgreSQL(t *testing.T) *standalone {
 	s.endpoints = "postgresql://app@" + s.address + "/shop"
 	s.cli = []string{filepath.Join(programs.Postgres, "psql"), "-XAt", s.endpoints, "-c"}
 	const script = `set -e; "$0/initdb" -D data -U app -A trust -N; echo create database shop | "$0/postgres" --single -F -D data postgres
-exec "$0/postgres" -D data -h 127.0.0.1 -p "$1" -k '' -F`
-	servertest.Serve(t, s.address, host.AsUser("sh", "-c", script, programs.Postgres, s.port)...)
+exec "$0/postgres" -D data -h 127.0.0.1 -k '' -F "$@"`
+	servertest.Serve(t, s.address, append(host.AsUser("sh", "-c", script, programs.Postgres, "-p", s.port), args...)...)
 	s.await(t, "1", "select 1")
 	return s
 }
