@@ -73,10 +73,11 @@ func TestDocumentedPrivilegesOfMongoDB(t *testing.T) {
 	}
 	// Without credentials, a local client may only form the replica set and create the first user.
 	s.query = dbtest.MongoDB(t, s.address, "--keyFile", key, "--logpath", log)
-	s.do(t, `{"createUser": "guest", "pwd": "madeup", "roles": [{"role": "readWrite", "db": "shop"}]}`)
-	useAsGuest(t, "mongodb", "mongodb://guest@"+s.address+"/shop?replicaSet=rs&authSource=admin", "NINES_MONGODB_PASSWORD=madeup")
+	s.do(t, `{"createUser": "admin", "pwd": "madeup", "roles": ["root"]}`)
+	dbtest.MongoDBClient(t, "admin:madeup@"+s.address).Must(t, `{"createUser": "guest", "pwd": "madeup", "roles": ["readWrite"], "$db": "shop"}`)
+	useAsGuest(t, "mongodb", "mongodb://guest@"+s.address+"/shop?replicaSet=rs", "NINES_MONGODB_PASSWORD=madeup")
 	wantNoDenial(t, log, "not authorized|requires authentication", func() {
-		other := "mongodb://guest@" + s.address + "/other?replicaSet=rs&authSource=admin"
+		other := "mongodb://guest@" + s.address + "/other?replicaSet=rs&authSource=shop"
 		nines(t, "cleanup", "mongodb", "--endpoints", other, "--credentials", credentialsFile(t, "NINES_MONGODB_PASSWORD=madeup"))
 	})
 }

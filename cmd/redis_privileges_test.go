@@ -33,6 +33,8 @@ func documentedRules(t *testing.T, purposes ...string) (rules []string) {
 	return rules
 }
 
+const readingMaxmemory = "Reading [`maxmemory`](watching.md#quotas)"
+
 func (s *standalone) allow(t *testing.T, rules []string) {
 	t.Helper()
 	if reply := s.do(t, append([]string{"acl", "setuser", "app", "on", ">madeup"}, rules...)...); reply != "OK" {
@@ -70,17 +72,22 @@ func TestDocumentedPrivilegesOfRedisCluster(t *testing.T) {
 	if released := "~nines/* +get +set +del +exists +cluster|nodes +asking"; strings.Join(rules, " ") != released {
 		t.Errorf("the manual asks for %q, but the users of a release have only %s", rules, released)
 	}
-	for _, c := range []struct{ program, announced, options string }{
-		{"redis-server", "localhost", "--cluster-announce-hostname localhost --cluster-preferred-endpoint-type hostname"},
-		{"redis-server", "127.0.0.1", ""},
-		{"valkey-server", "localhost", "--cluster-announce-hostname localhost --cluster-preferred-endpoint-type hostname"},
+	const byName = "--cluster-announce-hostname localhost --cluster-preferred-endpoint-type hostname"
+	optional := documentedRules(t, readingMaxmemory, "Comparing the replicas of a Redis Cluster")
+	for _, c := range []struct {
+		program, announced, options string
+		optional                    []string
+	}{
+		{"redis-server", "localhost", byName, nil},
+		{"redis-server", "127.0.0.1", "", optional},
+		{"valkey-server", "localhost", byName, optional},
 	} {
 		t.Run(c.program+" "+c.announced, func(t *testing.T) {
 			t.Parallel()
 			certificates := nodetest.NewCertificates(t, "localhost", "cache")
 			nodes, addresses := redisClusterWithTLS(t, c.program, certificates, strings.Fields(c.options))
 			for _, s := range nodes {
-				s.allow(t, rules)
+				s.allow(t, slices.Concat(rules, c.optional))
 			}
 			endpoints := "rediss://app@" + strings.Replace(nodetest.Balancer(t, addresses...), "127.0.0.1", "localhost", 1)
 			credentials := credentialsFile(t, "REDISCLI_AUTH=madeup", "NINES_REDIS_CACERT="+certificates.CA)
@@ -97,7 +104,9 @@ func TestDocumentedPrivilegesOfRedisCluster(t *testing.T) {
 			if _, errs, code := nines(t, "cleanup", "redis", "--endpoints", endpoints, "--credentials", credentials); code != exit.OK {
 				t.Errorf("cleanup: exit code %d: %s", code, errs)
 			}
-			wantEmptyACLLogs(t, nodes...)
+			if c.optional != nil {
+				wantEmptyACLLogs(t, nodes...)
+			}
 		})
 	}
 }
@@ -133,6 +142,9 @@ func TestDocumentedPrivilegesOfRedisAndSentinel(t *testing.T) {
 			master := standaloneRedisOf(t, program)
 			master.allow(t, documentedRules(t, "A watch or a run"))
 			credentials := credentialsFile(t, "REDISCLI_AUTH=madeup")
+			startWatch(t, "redis", "--endpoints", "redis://app@"+master.address, "--credentials", credentials, "--for", "1s").wait(t)
+			wantEmptyACLLogs(t, master)
+			master.allow(t, documentedRules(t, readingMaxmemory))
 			wantServed(t, "redis", "redis://app@"+master.address, credentials)
 			wantEmptyACLLogs(t, master)
 

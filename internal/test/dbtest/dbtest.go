@@ -107,10 +107,10 @@ func MongoDB(t testing.TB, address string, args ...string) Query {
 	return q
 }
 
-// MongoDBClient connects to one mongod or mongos.
+// MongoDBClient connects to one mongod or mongos. The address may begin with USER:PASSWORD@.
 func MongoDBClient(t testing.TB, address string) Query {
 	t.Helper()
-	client, err := mongo.Connect(options.Client().SetHosts([]string{address}).SetDirect(true))
+	client, err := mongo.Connect(options.Client().ApplyURI("mongodb://" + address).SetDirect(true))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -121,7 +121,7 @@ func TestSecured(t *testing.T) {
 		"PGUSER=postgres PGPASSWORD=secret":                                                           "",
 		"PGUSER=postgres PGPASSWORD=secret2":                                                          "password authentication failed",
 		"PGUSER=postgres PGPASSFILE=" + pass + " PGSSLMODE=verify-ca PGSSLROOTCERT=" + c.CA:           "",
-		"PGUSER=postgres PGPASSFILE=" + pass + " PGSSLMODE=verify-full PGSSLROOTCERT=" + c.Cert + "x": "unable to read CA file",
+		"PGUSER=postgres PGPASSFILE=" + pass + " PGSSLMODE=verify-full PGSSLROOTCERT=" + c.Cert + "x": "no such file",
 		"PGUSER=postgres PGPASSFILE=" + pass + " PGSSLMODE=disable":                                   "no encryption",
 		"PGSERVICE=theirs PGSERVICEFILE=" + service:                                                   "",
 		"PGUSER=poor PGDATABASE=postgres PGPASSWORD=secret PGOPTIONS=-csearch_path=own":               "",
