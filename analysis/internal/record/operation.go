@@ -9,6 +9,9 @@ import (
 
 // SystemFailed reports whether an operation of a fault stopped because the system did not do its part, rather than
 // because the time ran out or nines could not act.
+//
+// Result files have no field for that cause. If nines could not act, the error of the fault includes the reason of the
+// operation. One run recorded both texts, so the comparison does not depend on their wording.
 func SystemFailed(f *bench.Interval, o *bench.Operation) bool {
 	return o.Unfinished != "" && !o.Expired && !strings.Contains(f.Error, o.Unfinished)
 }

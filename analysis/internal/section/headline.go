@@ -237,6 +237,7 @@ func findings(run *view.Run) []Message {
 	for _, t := range run.Trials {
 		text := t.Facts.Notes[results.NoteFinding]
 		if r := t.Facts.Regression; r != nil {
+			// No result file says which check a finding came from. If the wording has changed since, it is only shown twice.
 			shown := func(c analysis.Check) bool {
 				return c.Anomaly != "" && strings.Contains(r.Finding, strings.TrimSuffix(c.Finding(), "."))
 			}

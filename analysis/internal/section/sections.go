@@ -1,7 +1,9 @@
 // Package section turns the result model into the content of a report: one ordered list of
 // sections, each made of tables with typed cells, and the summary that a command prints last.
 // Titles, notes and messages are written here. Package render formats the values and lays
-// everything out. Nothing reads text back to decide anything.
+// everything out. Values and verdicts come from typed fields, and are never read back from text.
+// Only [findings] compares two messages, to avoid printing a finding twice, because the result of a regression test
+// has its finding only as text.
 //
 // A note warns if over 10% of the reads found no key, or over 10% of the compare-and-swaps changed nothing, because
 // such requests succeed without doing the work that was to be measured. Operations within transactions are not counted.
