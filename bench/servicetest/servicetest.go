@@ -13,6 +13,14 @@
 //
 // Patching the runtime to count a wait for a mutex as idle is no remedy: virtual time would race ahead, and a correct
 // service would seem to hang.
+//
+// # Less common needs
+//
+//   - TLS: virtual time starts at the next full hour, so current certificates are valid if they last two more hours. Set
+//     ServerName if they do not name n1, n2 and so on.
+//   - rpc.DialHTTP takes no dialer. Copy dialHTTP from this package's guide_test.go, which does.
+//   - Values have 100 bytes, and keys have 20. The Scenario "workload: {value_size: 16}" gives the shortest values.
+//   - Every trial creates new logs, so a service that preallocates its log should use small segments, such as 1 MiB.
 package servicetest
 
 import (

@@ -42,34 +42,10 @@
 //
 // # Data types
 //
-// The column object names one of these types. Transactions on counters, queues and ranges have one step.
-//
-//   - registers: read, write and cas.
-//   - lists and sets: a txn of [:append k v] and [:r k [v …]]. Lists also have [:w k v].
-//   - queues: a txn of [:append k v] or [:pop k nil]. A pop returns [:pop k v], with nil for an empty queue, or false
-//     for an empty poll that the check should ignore. The final read is [:r k [v …]].
-//   - counters: read, and a txn of [:add k 1], which returns [:add k 1 previous].
-//   - accounts: a txn of [:r k n] and [:add k n], which returns [:add k n previous]. Keys start at 0, and preload
-//     operations fill them with [:w k n].
-//   - locks: read, and acquire and release, which swap values like a cas. A held lock has an odd value, its increasing
-//     fencing token. A free lock has an even value. In EDN, a lock with fencing tokens is a :cas with :lock :acquire or
-//     :lock :release.
-//   - ranges: read, one write per key, and a txn of [:scan k n]. A scan reads up to n keys from k and returns [:scan k
-//     n [v …]].
-//   - election: a campaign when a contender (user) begins to act as the holder, its resign, and each guarded write. The
-//     first two need no node. All have a fencing token in the column token, and an accepted write may have a revision.
-//     A write that was rejected for lack of a holder has neither a token nor a node. Needless handovers need the faults.
-//   - watches: the operations of registers, and the rows of watchers.
-//
-// A watcher is one session, whose rows are ordered by done_ms. Keys are numbers from 0, and a write has its revision if
-// that is known. A watcher has these rows:
-//
-//   - receive, ok: an event. It has the key, its value in result, its revision, and in through the revision up to which
-//     no event is outstanding.
-//   - watch, ok: the stream has started. key is the number of watched keys, and through the revision at which the
-//     watcher read the state, if it did.
-//   - watch, unknown: the stream has failed.
-//   - watch, rejected: the server reported a compaction, and revision is the compacted one.
+// docs/histories.md has the operations of each data type. In EDN, a lock with fencing tokens is a :cas with
+// :lock :acquire or :lock :release. In an election, a campaign and a resign need no node, and a write that was rejected
+// for lack of a holder has neither a token nor a node. The rows of a watcher are ordered by done_ms, and a write has its
+// revision if that is known. A watch has through only if the watcher read the state.
 //
 // In EDN, Maelstrom's :broadcast adds to a set. A :nemesis operation :start or :restart ends a :kill, :resume ends a
 // :pause, and :stop or :heal ends a :partition or :start-partition.
