@@ -2,7 +2,21 @@
 // has the code that all such systems share: client sessions, forwarding to the leader, and retries.
 //
 // An adapter is an [Open] function, which starts a [Replica] from an [Env]. A [Node] supplies what most adapters need besides
-// their library. docs/guides/enter-the-comparison.md has the rules for all adapters.
+// their library. docs/guides/enter-the-comparison.md is the guide, and has the rules for reads, duplicates and time.
+//
+// # Rules for all adapters
+//
+//   - Replay the log with env.Disk.Replay, and only in Open.
+//   - A panic would end all nodes, because they share a process. If the library panics on a disk error, pass the error
+//     to Fail, and tell the library that the write succeeded. The node then sends no more messages and serves no more
+//     calls, so it acknowledges nothing that the disk refused.
+//   - Close must end every goroutine of the node and the library, or virtual time ends with a deadlock panic.
+//     Node.Close waits for your handlers and proposals. If those block until the library stops, stop it from a function
+//     that you pass to Go, once its context ends.
+//   - You may hold your lock while you report an event, send a message or complete a call, because none of these calls
+//     back into the node.
+//   - A message's Appends method says whether it carries log entries. If your real transport has several connections to
+//     a peer, a method Connection() uint8 chooses one.
 //
 // # A system without a leader or a single log
 //
