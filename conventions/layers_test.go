@@ -114,7 +114,7 @@ var libraries = map[string]library{
 	"github.com/parquet-go/parquet-go":        {code: "results"},
 	"github.com/klauspost/compress":           {code: "results analysis/plot"},
 	"go.yaml.in/yaml/v4": {"internal/base/redact internal/base/tree adapters/internal/native adapters/internal/sysfile bench/scenario " +
-		"analysis/claims analysis/project/rates adapters/host/kubernetes", "cmd internal/run/assembly"},
+		"analysis/claims analysis/project/rates adapters/host/kubernetes", "cmd conventions internal/run/assembly"},
 
 	// Analysis and output.
 	"codeberg.org/go-pdf/fpdf":          {code: "analysis/plot"},

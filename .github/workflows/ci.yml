@@ -53,7 +53,7 @@ jobs:
       - name: Allow unprivileged user namespaces
         run: sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
 
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
 
@@ -61,7 +61,7 @@ jobs:
       - name: Read the version of Go
         id: go
         run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: /cache
           key: ${{ env.TARGET }}-${{ steps.go.outputs.version }}-${{ hashFiles('**/go.sum', 'Makefile') }}
@@ -84,7 +84,7 @@ jobs:
       - name: Read the version of Go
         id: go
         run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: /cache
           key: only-go-${{ steps.go.outputs.version }}-${{ hashFiles('go.sum', 'Makefile') }}
