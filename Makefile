@@ -97,8 +97,8 @@ fuzz: task ## run each fuzz target for FUZZTIME (default 10s)
 	@$(TASK) -fuzztime '$(FUZZTIME)' fuzz
 
 .PHONY: kubernetes
-kubernetes: task ## test on temporary local Kubernetes clusters, with reports in OUT (needs root, 15 minutes; PARTS=etcd, failover or job)
-	@$(TASK) -out '$(or $(OUT),results/kubernetes)' kubernetes $(or $(PARTS),etcd failover job)
+kubernetes: task ## test on temporary local Kubernetes clusters, with reports in OUT (needs root, 20 minutes; PARTS=etcd, failover, job or slices)
+	@$(TASK) -out '$(or $(OUT),results/kubernetes)' kubernetes $(or $(PARTS),etcd failover job slices)
 
 # Generated files
 

@@ -1,4 +1,4 @@
-// Package k8s implements nines k8s, which prints Kubernetes manifests, and runs in the pod of a Job.
+// Package k8s implements nines k8s, which prints Kubernetes manifests, runs in the pods of a Job, and fetches their slices.
 package k8s
 
 import (
@@ -19,11 +19,14 @@ import (
 
 // Command is nines k8s, with its subcommands.
 type Command struct {
-	Job       jobCmd       `cmd:"" help:"Print a Job that executes a run or a watch inside the cluster."`
+	Job       jobCmd       `cmd:"" help:"Print a Job that runs nines inside the cluster, in one pod or many."`
+	Merge     mergeCmd     `cmd:"" help:"Fetch the slices of a Job, and merge them."`
 	Manifests manifestsCmd `cmd:"" help:"Print the Kubernetes objects that a run would create."`
 
 	Start   startCmd   `cmd:"" hidden:"" help:"Execute the command of a Job. Started by its pod."`
 	Archive archiveCmd `cmd:"" hidden:"" help:"On SIGTERM, print the results of a Job. Started by its pod."`
+	Send    sendCmd    `cmd:"" hidden:"" help:"Print the results that a pod holds. Started by nines k8s merge."`
+	Release releaseCmd `cmd:"" hidden:"" help:"Let a pod that holds its results exit. Started by nines k8s merge."`
 }
 
 type manifestsCmd struct {

@@ -1,11 +1,11 @@
 package k8s
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,19 +16,23 @@ import (
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/explore"
 	"nines/cmd/internal/k8s/k8sjob"
 	"nines/cmd/internal/overrides"
 	"nines/cmd/internal/run"
+	"nines/cmd/internal/scorecard"
 	"nines/cmd/internal/watch"
 	"nines/internal/base/redact"
+	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 )
 
 type jobCmd struct {
-	Command    []string          `arg:"" help:"After --, the run or watch command to execute in the pod."`
+	Command    []string          `arg:"" help:"After --, the command to execute in the pod: run or watch, or with --slices run, scorecard or explore."`
 	Namespace  string            `required:"" short:"n" placeholder:"NAME" help:"Namespace of the Job, the Secret and the pods that get faults."`
 	Image      string            `required:"" placeholder:"IMAGE" help:"Image of nines, built from its Containerfile."`
 	Name       string            `default:"nines" placeholder:"NAME" help:"Name of the Job and the other objects: nines or nines-SUFFIX. Default: nines."`
+	Slices     *int              `placeholder:"N" help:"Print an Indexed Job of N pods, each of which does one slice of the command."`
 	Secret     string            `placeholder:"NAME" help:"Secret with the credentials, in keys such as username, password, dbname or redis-password."`
 	SecretKey  map[string]string `mapsep:"none" placeholder:"VARIABLE=KEY" help:"Set an environment variable to the value of a key in the Secret. May be repeated."`
 	SecretFile map[string]string `mapsep:"none" placeholder:"VARIABLE=KEY" help:"Set an environment variable to the path of a key in the Secret, such as PGSSLROOTCERT=ca.crt. May be repeated."`
@@ -40,47 +44,41 @@ func (*jobCmd) Help() string {
 	return "Prints a Job, its ServiceAccount, the Role that the command needs, and a ConfigMap with the local files that it names. Pipe them to " +
 		"kubectl apply. This command does not contact a cluster.\n\n" +
 		"The first lines of the output show how to follow the Job, fetch its results and remove it." +
-		cmdline.Examples("nines k8s job -n db --image registry.example/nines --secret pg-app -- watch postgresql --endpoints pg-rw:5432 --for 10m") +
+		cmdline.Examples(
+			"nines k8s job -n db --image registry.example/nines --secret pg-app -- watch postgresql --endpoints pg-rw:5432 --for 10m",
+			"nines k8s job -n lab --image registry.example/nines --slices 8 -- explore --systems raft --for 1h",
+		) +
 		cmdline.ExitCodes(nil)
 }
 
-func (c *jobCmd) Run(ctx context.Context, t console.Terminal) error {
+func (c *jobCmd) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
 	job := &k8sjob.Job{
 		Name: c.Name, Namespace: c.Namespace, Image: c.Image, Args: c.Command, Overlay: c.Overlay,
 		Secret: c.Secret, SecretKeys: c.SecretKey, SecretFiles: c.SecretFile,
 	}
-	if err := job.Check(); err != nil {
-		return exit.BadInput(err)
-	}
-	if name := job.Args[0]; name != "run" && name != "watch" {
-		return exit.BadInput(fmt.Errorf("a Job cannot execute %q: want run or watch after --", name))
-	}
-	var inner jobCommands
-	help := false
-	parser, err := kong.New(&inner, kong.Name("nines"), kong.Writers(t.Err, t.Err), kong.Exit(func(int) { help = true }), cmdline.WithValueTypes())
-	if err != nil {
-		return err
-	}
-	k, err := parser.Parse(cmdline.NormalizeArgs(job.Args))
-	switch {
-	case help:
-		return nil
-	case err != nil:
-		return cmdline.UsageError(err)
-	}
-	for _, typed := range k.Path {
-		if typed.Flag != nil && notInJob[typed.Flag.Name] != "" {
-			return exit.BadInput(fmt.Errorf("--%s cannot be used in a Job: %s", typed.Flag.Name, notInJob[typed.Flag.Name]))
+	if c.Slices != nil {
+		if job.Slices = *c.Slices; job.Slices < 1 || job.Slices > slicing.MaxCount {
+			return exit.BadInput(fmt.Errorf("--slices %d: want from 1 to %d", job.Slices, slicing.MaxCount))
 		}
 	}
-	if err := errors.Join(k8sjob.CheckOutput("--out", inner.Run.Out+inner.Watch.Out), k8sjob.CheckOutput("--junit", inner.Run.JUnit+inner.Watch.JUnit)); err != nil {
+	if err := cmp.Or(job.Check(), checkCommand(job)); err != nil {
 		return exit.BadInput(err)
 	}
+	inner, err := parseCommand(t, job)
+	if inner == nil {
+		return err
+	}
 	ctx = redact.NewContext(ctx, new(redact.Secrets)) // do not mask the value of --secret: it is only a Secret's name
-	if job.Args[0] == "run" {
+	switch job.Args[0] {
+	case "run":
+		inner.Run.Outside = outside
 		err = planRunJob(ctx, inner.Run, job)
-	} else {
+	case "watch":
 		err = planWatchJob(ctx, inner.Watch, job)
+	case "scorecard":
+		err = planScorecardJob(ctx, inner.Scorecard, outside, job)
+	case "explore":
+		err = planSearchJob(ctx, inner.Explore, outside, job)
 	}
 	if err != nil {
 		return err
@@ -93,13 +91,63 @@ func (c *jobCmd) Run(ctx context.Context, t console.Terminal) error {
 	return err
 }
 
-// jobCommands are the commands that a Job can execute.
-type jobCommands struct {
-	Run   run.Command   `cmd:"" help:"Run a scenario: generate load, inject faults and report."`
-	Watch watch.Command `cmd:"" help:"Measure the downtime of an existing cluster or service."`
+func checkCommand(job *k8sjob.Job) error {
+	name := job.Args[0]
+	onlyInSlices := name == "scorecard" || name == "explore"
+	switch {
+	case name == "run":
+	case job.Slices > 0 && !onlyInSlices:
+		return fmt.Errorf("%q has no slices: want run, scorecard or explore after --", name)
+	case job.Slices == 0 && onlyInSlices:
+		return fmt.Errorf("a Job executes %s only in slices: add --slices N, which may be 1", name)
+	case job.Slices == 0 && name != "watch":
+		return fmt.Errorf("a Job cannot execute %q: want run or watch after --", name)
+	}
+	return nil
 }
 
-// notInJob has the flags of run and watch that cannot work in a pod, with the reason.
+// parseCommand parses the Job's command, and rejects flags that cannot work in its pod. It returns nil after printing help.
+func parseCommand(t console.Terminal, job *k8sjob.Job) (*jobCommands, error) {
+	inner := new(jobCommands)
+	help := false
+	parser, err := kong.New(inner, kong.Name("nines"), kong.Writers(t.Err, t.Err), kong.Exit(func(int) { help = true }), cmdline.WithValueTypes())
+	if err != nil {
+		return nil, err
+	}
+	k, err := parser.Parse(cmdline.NormalizeArgs(job.Args))
+	switch {
+	case help:
+		return nil, nil
+	case err != nil:
+		return nil, cmdline.UsageError(err)
+	}
+	for _, typed := range k.Path {
+		if typed.Flag == nil {
+			continue
+		}
+		name := typed.Flag.Name
+		if job.Slices > 0 && notInSlices[name] != "" {
+			return nil, exit.BadInput(fmt.Errorf("--%s cannot be used in a Job with --slices: %s", name, notInSlices[name]))
+		}
+		if notInJob[name] != "" {
+			return nil, exit.BadInput(fmt.Errorf("--%s cannot be used in a Job: %s", name, notInJob[name]))
+		}
+	}
+	if err := errors.Join(k8sjob.CheckOutput("--out", inner.Run.Out+inner.Watch.Out), k8sjob.CheckOutput("--junit", inner.Run.JUnit+inner.Watch.JUnit)); err != nil {
+		return nil, exit.BadInput(err)
+	}
+	return inner, nil
+}
+
+// jobCommands are the commands that a Job can execute.
+type jobCommands struct {
+	Run       run.Command       `cmd:"" help:"Run a scenario: generate load, inject faults and report."`
+	Watch     watch.Command     `cmd:"" help:"Measure the downtime of an existing cluster or service."`
+	Scorecard scorecard.Command `cmd:"" help:"Compare throughput, latency and availability in one table."`
+	Explore   explore.Command   `cmd:"" help:"Search for the faults that break a system, and shrink them."`
+}
+
+// notInJob has the flags that cannot work in a pod, with the reason.
 var notInJob = map[string]string{
 	"credentials": "put the credentials in a Secret, and name that with --secret",
 	"kubeconfig":  "the pod uses its service account; pass the flag to kubectl apply",
@@ -122,6 +170,7 @@ func planRunJob(ctx context.Context, c run.Command, job *k8sjob.Job) error {
 		return exit.BadInput(errors.New("the pod has no standard input: put the scenario in a file"))
 	}
 	c.Endpoints = job.AddEndpoints(c.Endpoints)
+	c.Slice = cmp.Or(c.Slice, job.FirstSlice())
 	c.Credentials, c.JUnit, c.Secrets, c.ValidateOnly = "", "", redact.FromContext(ctx), true
 	if err := c.Run(ctx, discard()); err != nil {
 		return err
@@ -139,6 +188,9 @@ func planRunJob(ctx context.Context, c run.Command, job *k8sjob.Job) error {
 		trials = append(trials, assembly.Plan(p.Scenario)...)
 		job.Files = append(job.Files, localFiles(&c, names[i])...)
 	}
+	if job.Slices > 0 {
+		return checkSliceTrials(trials)
+	}
 	if err := addTrialsToJob(job, trials); err != nil {
 		return exit.BadInput(err)
 	}
@@ -150,8 +202,13 @@ func localFiles(c *run.Command, name string) (files []string) {
 	if file, data, _ := scenario.Open(name); file == name {
 		files = append(k8sjob.Referenced("", data, filepath.Dir(file), "."), file)
 	}
-	files = append(files, k8sjob.Referenced("systems", []byte(overrides.YAMLList(c.Systems)), ".")...)
-	for _, text := range c.Set {
+	return append(files, referencedFiles(c.Systems, c.Set)...)
+}
+
+// referencedFiles returns the files that the values of --systems and --set name.
+func referencedFiles(systems, sets []string) []string {
+	files := k8sjob.Referenced("systems", []byte(overrides.YAMLList(systems)), ".")
+	for _, text := range sets {
 		set, _ := scenario.ParseSet(text)
 		files = append(files, k8sjob.Referenced(set.Path, []byte(set.Value), ".")...)
 	}
@@ -173,29 +230,4 @@ func planWatchJob(ctx context.Context, c watch.Command, job *k8sjob.Job) error {
 	c.Endpoints = job.AddEndpoints(c.Endpoints)
 	c.Credentials, c.JUnit, c.ValidateOnly = "", "", true
 	return c.Run(ctx, discard())
-}
-
-// startCmd is the main container of a Job.
-type startCmd struct {
-	Command []string `arg:"" help:"The command to execute."`
-	Claim   string   `placeholder:"JOB" help:"Execute the command only if no pod of this Job has done so."`
-}
-
-// An Executor runs a command line of nines, and returns its exit code.
-type Executor func(ctx context.Context, args []string, t console.Terminal) int
-
-func (c *startCmd) Run(ctx context.Context, t console.Terminal, execute Executor) error {
-	if err := k8sjob.Prepare(ctx, c.Claim); err != nil {
-		return exit.BadInput(err)
-	}
-	t.Err = t.Out // a container's log keeps the order of lines only within one stream
-	return exit.Status(execute(ctx, c.Command, t))
-}
-
-// archiveCmd is the sidecar of a Job.
-type archiveCmd struct{}
-
-func (*archiveCmd) Run(ctx context.Context, t console.Terminal) error {
-	<-ctx.Done()
-	return k8sjob.WriteArchive(t.Out, os.DirFS(k8sjob.ResultsDir), k8sjob.MaxArchiveSize)
 }

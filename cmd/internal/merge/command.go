@@ -20,6 +20,11 @@ import (
 // Command is nines merge, with its flags.
 type Command struct {
 	Dirs []string `arg:"" name:"dir" predictor:"directory" help:"Results directories of slices, or directories that contain them."`
+	Flags
+}
+
+// Flags are the flags that nines k8s merge has too.
+type Flags struct {
 	cmdline.ThresholdFlags
 	cmdline.RunThresholdFlags
 	Out string `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Directory for the merged results. It must be new or empty, or hold an earlier merge of these slices. Default: results/merged-TIME."`
@@ -35,12 +40,17 @@ func (*Command) Help() string {
 			"nines merge slice-1 slice-2 slice-3 --out merged",
 			"nines merge artifacts --out merged --threshold 'write_downtime < 5s' --junit junit.xml",
 		) +
-		cmdline.ExitCodes(cmdline.Codes{
-			exit.Violation:   "A consistency violation, a breached threshold or a finding, even if a slice is missing.",
-			exit.Usage:       "Invalid input, slices that do not belong together, or the output cannot be written.",
-			exit.Invalid:     "A missing or incomplete slice, an invalid trial, or an inconclusive verdict or threshold.",
-			exit.Interrupted: cmdline.Interrupted,
-		})
+		ExitCodes()
+}
+
+// ExitCodes returns the help text on the exit codes of a merge.
+func ExitCodes() string {
+	return cmdline.ExitCodes(cmdline.Codes{
+		exit.Violation:   "A consistency violation, a breached threshold or a finding, even if a slice is missing.",
+		exit.Usage:       "Invalid input, slices that do not belong together, or the output cannot be written.",
+		exit.Invalid:     "A missing or incomplete slice, an invalid trial, or an inconclusive verdict or threshold.",
+		exit.Interrupted: cmdline.Interrupted,
+	})
 }
 
 // Run implements the command.

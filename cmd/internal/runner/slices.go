@@ -80,7 +80,7 @@ func Split(plans []Plan, slice slicing.Slice) []Plan {
 func CheckSliceable(s *scenario.Scenario) error {
 	for _, p := range assembly.List(s) {
 		if shared := sharedTarget(p); shared != "" {
-			return exit.BadInput(fmt.Errorf("--slice: all slices of %s would send their load and faults to the same %s at once: remove --slice",
+			return exit.BadInput(fmt.Errorf("all slices of %s would send their load and faults to the same %s at once: run it without slices",
 				cmp.Or(s.Name, "the scenario"), shared))
 		}
 	}

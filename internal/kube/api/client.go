@@ -88,6 +88,15 @@ func (c *Client) Get(ctx context.Context, k Kind, name string, params url.Values
 	return c.do(ctx, http.MethodGet, c.path(k, name), params, nil, into)
 }
 
+// Log returns the log of a pod's container that params selects. The caller closes it.
+func (c *Client) Log(ctx context.Context, pod string, params url.Values) (io.ReadCloser, error) {
+	resp, err := c.send(ctx, http.MethodGet, c.path(Pods, pod, "log"), params, nil)
+	if err != nil {
+		return nil, err
+	}
+	return resp.Body, nil
+}
+
 // Merge applies a JSON merge patch to an object.
 func (c *Client) Merge(ctx context.Context, k Kind, name string, change Object) error {
 	return c.do(ctx, http.MethodPatch, c.path(k, name), url.Values{"fieldValidation": {strict}, "fieldManager": {"nines"}}, change, nil)

@@ -39,6 +39,16 @@ func (c *Client) Exec(ctx context.Context, pod, container string, in []byte, arg
 	return string(out), nil
 }
 
+// Output runs a command in a container, and returns its output as a stream that ends with ctx. The caller closes it.
+func (c *Client) Output(ctx context.Context, pod, container string, argv ...string) (io.ReadCloser, error) {
+	p, err := c.start(ctx, pod, container, false, argv)
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(ctx, func() { p.Close() })
+	return p, nil
+}
+
 // A Process is the standard input and output of a command in a container. Its output must be read,
 // because unread output blocks the replies to the connection's keep-alive pings.
 type Process struct {

@@ -13,7 +13,9 @@ type Pod struct {
 		Name, UID         string
 		ResourceVersion   string
 		Labels            map[string]string
+		Annotations       map[string]string
 		OwnerReferences   []Owner
+		CreationTimestamp time.Time
 		DeletionTimestamp *time.Time
 	}
 	Spec struct {
@@ -37,13 +39,14 @@ type Pod struct {
 
 // An Owner is an entry of an object's ownerReferences.
 type Owner struct {
-	Kind, Name string
-	Controller bool
+	Kind, Name, UID string
+	Controller      bool
 }
 
 type condition struct{ Type, Status, Message string }
 
 type containerStatus struct {
+	Name             string
 	Ready            bool
 	State, LastState struct {
 		Running    *struct{}
@@ -80,6 +83,23 @@ func (p *Pod) Ready() bool {
 
 // Terminating reports whether the pod is being deleted.
 func (p *Pod) Terminating() bool { return p.Metadata.DeletionTimestamp != nil }
+
+// Ended reports whether all containers of the pod have ended for good.
+func (p *Pod) Ended() bool { return p.Succeeded() || p.Status.Phase == "Failed" }
+
+// Succeeded reports whether the pod has ended without a failure.
+func (p *Pod) Succeeded() bool { return p.Status.Phase == "Succeeded" }
+
+// Exit returns the exit code of a container, with its reason and the last lines of its termination message.
+// The code is -1 if it is unknown.
+func (p *Pod) Exit(container string) (code int, details string) {
+	for _, c := range p.Status.ContainerStatuses {
+		if t := c.State.Terminated; c.Name == container && t != nil {
+			return t.ExitCode, strings.TrimSpace(t.Reason + "\n  " + lastLines(t.Message))
+		}
+	}
+	return -1, ""
+}
 
 // HasLabels reports whether the pod has all these labels.
 func (p *Pod) HasLabels(labels map[string]string) bool {

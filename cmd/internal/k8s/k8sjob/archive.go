@@ -2,6 +2,7 @@ package k8sjob
 
 import (
 	"archive/tar"
+	"bufio"
 	"bytes"
 	"cmp"
 	"compress/gzip"
@@ -27,39 +28,15 @@ const omittedFile = "OMITTED.txt"
 // WriteArchive writes the results as a gzip-compressed tar archive, in lines of base64. If it would
 // exceed maxSize bytes, it leaves out charts and then the largest files, and lists them in [omittedFile].
 func WriteArchive(w io.Writer, dir fs.FS, maxSize int) error {
-	type entry struct {
-		name string
-		info fs.FileInfo
-	}
-	var entries []entry
-	err := fs.WalkDir(dir, ".", func(name string, d fs.DirEntry, err error) error {
-		if errors.Is(err, fs.ErrPermission) { // such as lost+found on a persistent volume
-			return nil
-		}
-		if err != nil || !d.Type().IsRegular() {
-			return err
-		}
-		info, err := d.Info()
-		entries = append(entries, entry{name, info})
-		return err
-	})
+	entries, err := listFiles(dir)
 	if err != nil {
 		return err
 	}
-	slices.SortStableFunc(entries, func(a, b entry) int {
-		return cmp.Or(cmp.Compare(rank(a.name), rank(b.name)), cmp.Compare(a.info.Size(), b.info.Size()))
-	})
-
 	// Each file is a gzip member of its own, so that one that does not fit can be dropped.
 	var archive, omitted bytes.Buffer
 	for _, e := range entries {
-		f, err := dir.Open(e.name)
-		if err != nil {
-			return err
-		}
 		before := archive.Len()
-		err = writeMember(&boundedBuffer{&archive, maxSize}, e.name, e.info.ModTime(), e.info.Size(), f)
-		f.Close()
+		err := e.write(&boundedBuffer{&archive, maxSize}, dir)
 		if errors.Is(err, errFull) {
 			archive.Truncate(before)
 			fmt.Fprintf(&omitted, "%s (%d bytes)\n", e.name, e.info.Size())
@@ -73,8 +50,7 @@ func WriteArchive(w io.Writer, dir fs.FS, maxSize int) error {
 			return err
 		}
 	}
-	end := gzip.NewWriter(&archive)
-	if err := errors.Join(tar.NewWriter(end).Close(), end.Close()); err != nil {
+	if err := writeEnd(&archive); err != nil {
 		return err
 	}
 	const bytesPerLine = 3 << 10 // a multiple of 3, so that only the last line has padding
@@ -84,6 +60,70 @@ func WriteArchive(w io.Writer, dir fs.FS, maxSize int) error {
 		}
 	}
 	return nil
+}
+
+// WriteWhole writes the archive of [WriteArchive] without a limit, and without encoding it.
+func WriteWhole(w io.Writer, dir fs.FS) error {
+	entries, err := listFiles(dir)
+	if err != nil {
+		return err
+	}
+	buffered := bufio.NewWriter(w)
+	for _, e := range entries {
+		if err := e.write(buffered, dir); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(writeEnd(buffered), buffered.Flush())
+}
+
+// fitsArchive reports whether [WriteArchive] would leave nothing out.
+func fitsArchive(dir fs.FS, maxSize int) (bool, error) {
+	err := WriteWhole(&boundedBuffer{new(bytes.Buffer), maxSize}, dir)
+	if errors.Is(err, errFull) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// An entry is a file of the results.
+type entry struct {
+	name string
+	info fs.FileInfo
+}
+
+// listFiles returns the regular files, in the order in which they get room in an archive.
+func listFiles(dir fs.FS) (entries []entry, err error) {
+	err = fs.WalkDir(dir, ".", func(name string, d fs.DirEntry, err error) error {
+		if errors.Is(err, fs.ErrPermission) { // such as lost+found on a persistent volume
+			return nil
+		}
+		if err != nil || !d.Type().IsRegular() {
+			return err
+		}
+		info, err := d.Info()
+		entries = append(entries, entry{name, info})
+		return err
+	})
+	slices.SortStableFunc(entries, func(a, b entry) int {
+		return cmp.Or(cmp.Compare(rank(a.name), rank(b.name)), cmp.Compare(a.info.Size(), b.info.Size()))
+	})
+	return entries, err
+}
+
+func (e entry) write(w io.Writer, dir fs.FS) error {
+	f, err := dir.Open(e.name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return writeMember(w, e.name, e.info.ModTime(), e.info.Size(), f)
+}
+
+// writeEnd writes a gzip member with the end marker of a tar archive.
+func writeEnd(w io.Writer) error {
+	end := gzip.NewWriter(w)
+	return errors.Join(tar.NewWriter(end).Close(), end.Close())
 }
 
 // rank puts the chart files last, because nines report can draw them again.

@@ -1,6 +1,13 @@
 // Package k8sjob runs nines as a Kubernetes Job. [Job.Manifests] prints the objects on the user's
 // machine. In the pod, [Prepare] precedes the measurement, and [WriteArchive] follows it in a sidecar,
 // whose log keeps the results after the pod has ended.
+//
+// With slices, it is an Indexed Job. Its pods have no contact, and Kubernetes alone replaces those that are lost.
+// A [Fetcher] saves each slice from one pod, so that no trial counts twice. A pod whose results do not fit in the
+// log keeps running in [Hold] until they are fetched.
+//
+// Kubernetes can start a second pod for any Job. If the pods inject faults into one system, the first annotates its
+// Job with nines/started-by, and a later pod exits without injecting any.
 package k8sjob
 
 import (
@@ -25,6 +32,12 @@ const (
 	SecretDir  = "/var/run/secrets/nines"
 )
 
+// The containers of the pod.
+const (
+	mainContainer    = "nines"
+	resultsContainer = "results"
+)
+
 // A Job is a command of nines to run in a pod.
 type Job struct {
 	Name, Namespace, Image string
@@ -33,6 +46,7 @@ type Job struct {
 	Overlay                string      // the path of the pod-template overlay, or ""
 	Rules                  []kube.Rule // what the command does through the Kubernetes API
 	Once                   bool        // the command injects faults, so only the first pod may run it
+	Slices                 int         // the number of pods that each do a slice, or 0
 
 	Secret      string
 	SecretKeys  map[string]string // variable name -> Secret key that holds its value
@@ -55,6 +69,9 @@ func (j *Job) Check() error {
 		check("--name", j.Name, []string{"want nines or nines-SUFFIX, so that kubectl apply cannot overwrite an object of your application"})
 	}
 	check("--namespace", j.Namespace, validation.IsDNS1123Label(j.Namespace))
+	if err := j.checkHostNames(); err != nil {
+		errs = append(errs, err)
+	}
 	if j.Image == "" || strings.ContainsFunc(j.Image, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		check("--image", j.Image, []string{"want an image reference, such as registry.example/nines:v1"})
 	}

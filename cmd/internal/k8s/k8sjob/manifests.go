@@ -6,6 +6,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"sigs.k8s.io/yaml"
@@ -47,9 +48,17 @@ func (j *Job) Manifests() (string, error) {
 		}))
 	}
 	if len(files) > 0 {
-		all = append(all, j.object("v1", "ConfigMap", configMap(files)))
+		fields := configMap(files)
+		if j.Slices > 0 {
+			fields["immutable"] = true // a pod that starts later must read the same files
+		}
+		all = append(all, j.object("v1", "ConfigMap", fields))
 	}
-	all = append(all, j.object("batch/v1", "Job", object{"spec": object{"backoffLimit": 0, "template": template}}))
+	spec := object{"backoffLimit": 0, "template": template}
+	if j.Slices > 0 {
+		spec = j.indexedSpec(template)
+	}
+	all = append(all, j.object("batch/v1", "Job", object{"spec": spec}))
 
 	var documents []string
 	for _, o := range all {
@@ -66,9 +75,15 @@ func (j *Job) Manifests() (string, error) {
 // the Job creates. The removal takes two commands, because kubectl deletes all its objects before it waits
 // for any, and the pod needs its Role to end its faults.
 func (j *Job) instructions() string {
-	text := fmt.Sprintf(`# Follow:  kubectl -n %[1]s logs -f job/%[2]s
+	use := `# Follow:  kubectl -n %[1]s logs -f job/%[2]s
 # Results: kubectl -n %[1]s logs -f job/%[2]s -c results | base64 -d | tar xzv
-# Remove:  kubectl -n %[1]s delete job -l %[3]s=%[2]s --cascade=foreground && kubectl -n %[1]s delete configmap,rolebinding,role,serviceaccount -l %[3]s=%[2]s
+`
+	if j.Slices > 0 {
+		use = `# Follow:  kubectl -n %[1]s get pods -l %[3]s=%[2]s --watch
+# Results: nines k8s merge -n %[1]s --name %[2]s
+`
+	}
+	text := fmt.Sprintf(use+`# Remove:  kubectl -n %[1]s delete job -l %[3]s=%[2]s --cascade=foreground && kubectl -n %[1]s delete configmap,rolebinding,role,serviceaccount -l %[3]s=%[2]s
 `, j.Namespace, j.Name, jobLabel)
 	if len(j.Rules) > 0 {
 		text += "# Do not delete these objects all at once while the Job runs: its pod needs the Role to clean up.\n"
@@ -107,6 +122,9 @@ func (j *Job) rules() (rules []object) {
 
 func (j *Job) podTemplate(files []file) object {
 	results := object{"name": "results", "mountPath": path.Join(workDir, ResultsDir)}
+	if j.Slices > 0 { // an overlay can give all pods the same volume
+		results["subPathExpr"] = "$(" + podVar + ")"
+	}
 	volumes := []object{{"name": "results", "emptyDir": object{}}, {"name": "tmp", "emptyDir": object{}}}
 	mounts := []object{results, {"name": "tmp", "mountPath": "/tmp"}}
 	if j.Secret != "" {
@@ -124,32 +142,40 @@ func (j *Job) podTemplate(files []file) object {
 	if j.Once {
 		args = append(args, "--claim", j.Name)
 	}
+	if j.Slices > 0 {
+		args = append(args, "--slices", strconv.Itoa(j.Slices))
+	}
 	args = append(args, "--")
 	for _, arg := range j.Args {
 		args = append(args, kube.Literal(arg))
 	}
-	measure := j.container("nines", args, mounts)
+	measure := j.container(mainContainer, args, mounts)
 	measure["env"] = j.env()
 	measure["resources"] = object{"requests": object{"cpu": "500m", "memory": "256Mi"}}
 	measure["terminationMessagePolicy"] = "FallbackToLogsOnError"
 	// The kubelet sends SIGTERM to a sidecar when the main container has ended, for whatever reason.
-	archive := j.container("results", []string{"k8s", "archive"}, []object{results})
+	archive := j.container(resultsContainer, []string{"k8s", "archive"}, []object{results})
 	archive["restartPolicy"] = "Always"
 	archive["resources"] = object{"requests": object{"cpu": "10m", "memory": "64Mi"}}
 
+	spec := object{
+		"serviceAccountName": j.Name, "automountServiceAccountToken": len(j.rules()) > 0,
+		"restartPolicy": "Never", "terminationGracePeriodSeconds": gracePeriod,
+		"enableServiceLinks": false, // a Service named redis or nats would set variables that clients read
+		"securityContext":    object{"runAsNonRoot": true, "seccompProfile": object{"type": "RuntimeDefault"}},
+		"initContainers":     []object{archive}, "containers": []object{measure}, "volumes": volumes,
+	}
+	if j.Slices > 0 {
+		j.adaptToSlices(spec, measure)
+		archive["env"] = []object{podName()}
+	}
 	return object{
 		"metadata": object{"labels": j.labels(), "annotations": object{
-			"kubectl.kubernetes.io/default-container":        "nines",
+			"kubectl.kubernetes.io/default-container":        mainContainer,
 			"cluster-autoscaler.kubernetes.io/safe-to-evict": "false",
 			"karpenter.sh/do-not-disrupt":                    "true",
 		}},
-		"spec": object{
-			"serviceAccountName": j.Name, "automountServiceAccountToken": len(j.rules()) > 0,
-			"restartPolicy": "Never", "terminationGracePeriodSeconds": gracePeriod,
-			"enableServiceLinks": false, // a Service named redis or nats would set variables that clients read
-			"securityContext":    object{"runAsNonRoot": true, "seccompProfile": object{"type": "RuntimeDefault"}},
-			"initContainers":     []object{archive}, "containers": []object{measure}, "volumes": volumes,
-		},
+		"spec": spec,
 	}
 }
 
@@ -160,10 +186,14 @@ func (j *Job) container(name string, args []string, mounts []object) object {
 	}
 }
 
+func podName() object {
+	return object{"name": podVar, "valueFrom": object{"fieldRef": object{"fieldPath": "metadata.name"}}}
+}
+
 func (j *Job) env() []object {
 	env := []object{
 		{"name": "HOME", "value": "/tmp"},
-		{"name": podVar, "valueFrom": object{"fieldRef": object{"fieldPath": "metadata.name"}}},
+		podName(),
 	}
 	if j.Overlay != "" {
 		env = append(env, object{"name": kube.OverlayFileVar, "value": kube.Literal(filepath.ToSlash(j.Overlay))})

@@ -1,0 +1,68 @@
+package k8s
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
+	"nines/cmd/internal/k8s/k8sjob"
+)
+
+// startCmd is the main container of a Job.
+type startCmd struct {
+	Command []string `arg:"" help:"The command to execute."`
+	Claim   string   `placeholder:"JOB" help:"Execute the command only if no pod of this Job has done so."`
+	Slices  int      `placeholder:"N" help:"Do the slice that the pod's index selects."`
+}
+
+// An Executor runs a command line of nines, and returns its exit code.
+type Executor func(ctx context.Context, args []string, t console.Terminal) int
+
+func (c *startCmd) Run(ctx context.Context, t console.Terminal, execute Executor) error {
+	if err := k8sjob.Prepare(ctx, c.Claim); err != nil {
+		return exit.BadInput(err)
+	}
+	t.Err = t.Out // a container's log keeps the order of lines only within one stream
+	if c.Slices > 0 {
+		return c.runSlice(ctx, t, execute)
+	}
+	return exit.Status(execute(ctx, c.Command, t))
+}
+
+func (c *startCmd) runSlice(ctx context.Context, t console.Terminal, execute Executor) error {
+	slice, err := k8sjob.OwnSlice(c.Slices)
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	code := execute(ctx, k8sjob.SliceCommand(c.Command, slice), t)
+	if ctx.Err() == nil {
+		err = k8sjob.Hold(ctx, t.Out, os.DirFS(k8sjob.ResultsDir), k8sjob.MaxArchiveSize, k8sjob.HeldLink)
+	}
+	switch {
+	case ctx.Err() != nil: // whatever the command found, its results disappear with the pod, so another pod must repeat it
+		return exit.Status(exit.Interrupted)
+	case err != nil:
+		return fmt.Errorf("hand over the results: %w", err)
+	}
+	return exit.Status(code)
+}
+
+// archiveCmd is the sidecar of a Job.
+type archiveCmd struct{}
+
+func (*archiveCmd) Run(ctx context.Context, t console.Terminal) error {
+	<-ctx.Done()
+	return k8sjob.WriteArchive(t.Out, os.DirFS(k8sjob.ResultsDir), k8sjob.MaxArchiveSize)
+}
+
+type sendCmd struct{}
+
+func (*sendCmd) Run(t console.Terminal) error {
+	return k8sjob.WriteWhole(t.Out, os.DirFS(k8sjob.ResultsDir))
+}
+
+type releaseCmd struct{}
+
+func (*releaseCmd) Run() error { return k8sjob.Release(k8sjob.HeldLink) }
