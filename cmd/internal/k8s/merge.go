@@ -46,8 +46,11 @@ func (c *mergeCmd) Run(ctx context.Context, t console.Terminal, outside assembly
 		return exit.BadInput(err)
 	}
 	defer cluster.Close()
-	show := console.NewDisplay(t.Err, c.Quiet)
-	fetcher := k8sjob.Fetcher{Cluster: cluster, Name: c.Name, Parent: c.parent(), IdleTimeout: idle, Print: show.LineOnce}
+	show := console.NewDisplay(t.Err, false)
+	fetcher := k8sjob.Fetcher{Cluster: cluster, Name: c.Name, Parent: c.parent(), IdleTimeout: idle, Print: show.LineOnce, Warn: show.LineOnce}
+	if c.Quiet {
+		fetcher.Print = func(string, ...any) {}
+	}
 	dir, err := fetcher.Fetch(ctx)
 	show.Close()
 	if err != nil {

@@ -37,8 +37,8 @@ type Fetcher struct {
 	Parent  string // where the directory of the slices is created
 	// IdleTimeout is how long it waits while no missing slice has a running pod.
 	IdleTimeout time.Duration
-	// Print reports progress. It is called again with the same line while nothing changes.
-	Print func(format string, args ...any)
+	// Print reports progress, and Warn why a slice may be missing. Both get the same line again while nothing changes.
+	Print, Warn func(format string, args ...any)
 
 	uid, dir string
 	waiting  []slicing.Slice
@@ -72,7 +72,8 @@ func (f *Fetcher) Fetch(ctx context.Context) (dir string, err error) {
 			return f.dir, nil
 		}
 		if time.Since(active) >= f.IdleTimeout {
-			f.Print("Stopped waiting for %s, which had no running pod for %s. See: kubectl describe job %s", humanize.Count(len(f.waiting), "slice"), humanize.Span(f.IdleTimeout), f.Name)
+			f.Warn("Stopped waiting for %s, which had no running pod for %s. To wait longer, run this command again.",
+				humanize.Count(len(f.waiting), "slice"), humanize.Span(f.IdleTimeout))
 			return f.dir, nil
 		}
 		if !sleep.For(ctx, pollInterval) {
@@ -80,11 +81,11 @@ func (f *Fetcher) Fetch(ctx context.Context) (dir string, err error) {
 		}
 		job, err = observe(ctx, f.Cluster, f.Name)
 		if api.HasStatus(err, http.StatusNotFound) || err == nil && job.Metadata.UID != f.uid {
-			f.Print("Job %s was deleted.", f.Name)
+			f.Warn("Job %s was deleted.", f.Name)
 			return f.dir, nil
 		}
 		if err != nil && ctx.Err() == nil {
-			f.Print("Cannot read Job %s, and trying again: %v", f.Name, err)
+			f.Warn("Cannot read Job %s, and trying again: %v", f.Name, err)
 		}
 	}
 }
@@ -121,7 +122,7 @@ func (f *Fetcher) advance(ctx context.Context, job *snapshot) (running bool, err
 		case err != nil:
 			f.failures[s]++
 			done = f.failures[s] == attempts || errors.Is(err, errNoResults) || errors.Is(err, errOmitted)
-			f.Print("Slice %s was not fetched: %v", s, err)
+			f.Warn("Slice %s was not fetched: %v", s, err)
 		}
 		if done {
 			f.waiting = slices.DeleteFunc(f.waiting, func(other slicing.Slice) bool { return other == s })
@@ -155,11 +156,11 @@ func (f *Fetcher) fetchSlice(ctx context.Context, job *snapshot, s slicing.Slice
 	}
 	p := job.counted(s)
 	if p == nil {
-		f.Print("Slice %s is lost: its pod was deleted after it had finished, and Kubernetes does not replace such a pod.", s)
+		f.Warn("Slice %s is lost: its pod was deleted after it had finished, and Kubernetes does not replace such a pod.", s)
 		return true, nil
 	}
 	if code, details := p.Exit(mainContainer); code >= 0 && !isVerdict(code) {
-		f.Print("Slice %s failed: %s", s, describeExit(p, code, details))
+		f.Warn("Slice %s failed: %s", s, describeExit(p, code, details))
 	}
 	return true, f.fetchLog(ctx, p, s)
 }

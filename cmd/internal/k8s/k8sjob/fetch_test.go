@@ -135,6 +135,7 @@ func (c *fakeCluster) fetch(t *testing.T, parent string) (pods, progress string,
 				progress += line
 			}
 		}}
+		f.Warn = f.Print
 		var dir string
 		dir, err = f.Fetch(t.Context())
 		took = time.Since(c.began)

@@ -92,7 +92,7 @@ func (j *snapshot) counted(s slicing.Slice) *api.Pod {
 func (j *snapshot) whyIdle(s slicing.Slice) string {
 	pods := j.podsOf(s)
 	if len(pods) == 0 {
-		return "it has no pod"
+		return "it has no pod, and the Job's events may say why"
 	}
 	p := pods[0]
 	if p.Terminating() {
