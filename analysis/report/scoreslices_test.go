@@ -16,12 +16,14 @@ import (
 func ranOn(m results.Machine, r scorecard.Row) scorecard.Row {
 	r.Planned = []string{scorecard.FaultStep, scorecard.SearchStep, scorecard.LoadStep}
 	for _, step := range r.Steps.ByName() {
-		step.Machine = m
+		for i := range step.Trials {
+			step.Trials[i].Facts.Machine = m.OfTrial()
+		}
 	}
 	return r
 }
 
-// summaryOfMerged reports a scorecard of three slices, of which the first ran on the machines.
+// summaryOfMerged reports a scorecard of three slices, one on each of the machines. The others are missing.
 func summaryOfMerged(t *testing.T, machines []results.Machine, rows ...scorecard.Row) string {
 	t.Helper()
 	var present []slicerecord.Record
@@ -39,10 +41,10 @@ func TestMergedScorecardNamesUnequalMachines(t *testing.T) {
 	a, b, large := results.Machine{Host: "a", CPU: "X", Cores: 2}, results.Machine{Host: "b", CPU: "X", Cores: 2}, results.Machine{Host: "c", CPU: "X", Cores: 8}
 	for second, warns := range map[results.Machine]bool{b: false, large: true} {
 		summary := summaryOfMerged(t, []results.Machine{a, b, large}, ranOn(a, scoredRow("raft", 1000, 1)), ranOn(second, commitRow("2pc", 500, 4000)))
-		if !strings.Contains(summary, "3 slices on a, b (2 cores of X); c (8 cores of X)") || strings.Contains(summary, "Incomplete") {
+		if !strings.Contains(summary, "3 slices on a, b ("+slicerecord.Model(a)+"); c ("+slicerecord.Model(large)+")") || strings.Contains(summary, "Incomplete") {
 			t.Errorf("want all machines, and nothing missing: %s", summary)
 		}
-		if strings.Contains(summary, "raft on 2 cores of X; 2pc on 8 cores of X") != warns || strings.Contains(summary, "Unequal machines") != warns {
+		if strings.Contains(summary, "raft on "+a.OfTrial().Kind()+"; 2pc on "+large.OfTrial().Kind()) != warns || strings.Contains(summary, "Unequal machines") != warns {
 			t.Errorf("want a warning: %t, in: %s", warns, summary)
 		}
 	}

@@ -2,12 +2,14 @@ package section
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 	"nines/internal/comparison/scorecard"
+	"nines/internal/measurement/machinekind"
 	"nines/internal/measurement/slicerecord"
 )
 
@@ -49,35 +51,42 @@ func missingSlices(c *scorecard.Card) []Message {
 	return []Message{{Severity: view.Warning, Label: "Incomplete", Text: strings.Join(sentences, " ")}}
 }
 
-// unequalMachines warns if the steps in real time of a merged scorecard ran on different models. Virtual time is the same on all.
+// unequalMachines warns if the trials in real time of a merged scorecard ran on several kinds of machine.
 func unequalMachines(c *scorecard.Card) []Message {
-	var models []string
-	steps := make(map[string][]string)
+	var kinds []string
+	measured := make(map[string][]string) // what ran on each kind
 	for i := range c.Rows {
-		r := &c.Rows[i]
-		var own []string
-		names := make(map[string][]string)
-		for _, name := range r.Planned {
-			if step := r.Steps.ByName()[name]; step != nil && len(step.Trials) > 0 && !step.Trials[0].Facts.Virtual {
-				model := slicerecord.Model(step.Machine)
-				own, names[model] = appendNew(own, model), append(names[model], name)
-			}
-		}
-		for _, model := range own {
-			what := r.System
+		own, steps := stepsByMachine(&c.Rows[i])
+		for _, kind := range own {
+			what := c.Rows[i].System
 			if len(own) > 1 {
-				what += " (" + strings.Join(names[model], ", ") + ")"
+				what += " (" + strings.Join(steps[kind], ", ") + ")"
 			}
-			models, steps[model] = appendNew(models, model), append(steps[model], what)
+			kinds = appendNew(kinds, kind)
+			measured[kind] = append(measured[kind], what)
 		}
 	}
-	if len(c.Slices) == 0 || len(models) < 2 {
+	if len(c.Slices) == 0 || len(kinds) < 2 {
 		return nil
 	}
 	var phrases []string
-	for _, model := range models {
-		phrases = append(phrases, humanize.All(steps[model])+" on "+model)
+	for _, kind := range kinds {
+		phrases = append(phrases, humanize.All(measured[kind])+" on "+kind)
 	}
 	return []Message{{Severity: view.Warning, Label: "Unequal machines", Text: "The steps in real time ran on different machines: " +
 		strings.Join(phrases, "; ") + ". A difference in speed or downtime between these groups may be due to their machines."}}
+}
+
+// stepsByMachine returns the kinds of machine that ran a system's trials in real time, and the steps on each.
+func stepsByMachine(r *scorecard.Row) (kinds []string, steps map[string][]string) {
+	steps = make(map[string][]string)
+	byName := r.Steps.ByName()
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		for _, on := range machinekind.Of(view.Of(byName[name].Trials).Facts()) {
+			kind := on.Kind()
+			kinds = appendNew(kinds, kind)
+			steps[kind] = append(steps[kind], name)
+		}
+	}
+	return kinds, steps
 }

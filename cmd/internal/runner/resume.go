@@ -62,6 +62,16 @@ func (h *LockedRun) open(dir string, outside ...scenario.SystemEntry) (s *scenar
 	return s, h.Run.Resume(time.Now(), now.Kernel)
 }
 
+// CanResume reports whether dir has a run that this build can resume on this machine.
+func CanResume(dir string, outside ...scenario.SystemEntry) bool {
+	run, err := results.Open(dir)
+	if err != nil || resultdir.Interrupted(run) {
+		return false
+	}
+	_, err = resumableScenario(run, results.ThisMachine(dir), outside...)
+	return err == nil
+}
+
 // resumableScenario returns the scenario of a run, or an error if this version on this machine cannot
 // resume it.
 func resumableScenario(run *results.Run, here results.Machine, outside ...scenario.SystemEntry) (*scenario.Scenario, error) {

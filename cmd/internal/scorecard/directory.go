@@ -183,7 +183,6 @@ func readSteps(ctx context.Context, dir string, s *scorecard.Steps) error {
 		if step.Trials, err = resultdir.SummarizeAll(ctx, run.TrialDirs()); err != nil {
 			return err
 		}
-		step.Machine = m.Machine
 		step.Settings = map[string]string{}
 		for _, field := range resultdir.EffectiveSettings(&m)[step.Trials[0].Facts.System] {
 			step.Settings[field.Name] = field.Value

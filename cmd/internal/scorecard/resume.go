@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis"
 	"nines/cmd/internal/exit"
-	"nines/cmd/internal/resultdir"
-	"nines/internal/measurement/slicerecord"
+	"nines/cmd/internal/runner"
+	"nines/internal/run/assembly"
 	"nines/results"
 )
 
@@ -31,7 +31,7 @@ func (r *scoreRun) remaining(plans []systemPlan, groups []*group) (left []system
 			steps = g.steps
 		}
 		for _, step := range steps {
-			if g.forSpeed || !canResume(dirOf(step)) {
+			if g.forSpeed || !runner.CanResume(dirOf(step), assembly.OutsideOf(g.pending[0].Scenario)...) {
 				if err := discard(dirOf(step)); err != nil {
 					return nil, err
 				}
@@ -48,16 +48,7 @@ func hasEnded(stepDir string) bool {
 	return err == nil && run.Manifest().Ended != nil
 }
 
-// canResume reports whether nines run --resume would continue a step on this machine.
-func canResume(stepDir string) bool {
-	run, err := results.Open(stepDir)
-	if err != nil || resultdir.Interrupted(run) {
-		return false
-	}
-	return slicerecord.Model(run.Manifest().Machine) == slicerecord.Model(results.ThisMachine(stepDir))
-}
-
-// discard removes a step that will be run again, unless that could lose a violation. Virtual time shows one again.
+// discard removes a step that will be run again, unless that could lose a violation. In virtual time, the same seeds are likely to show it again.
 func discard(stepDir string) error {
 	inRealTime := func(s analysis.Summary) bool { return !s.Facts.Virtual }
 	if slices.ContainsFunc(violationsIn(stepDir), inRealTime) {

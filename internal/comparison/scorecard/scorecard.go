@@ -195,5 +195,4 @@ func (s *Steps) ByName() map[string]*Step {
 type Step struct {
 	Trials   []analysis.Summary
 	Settings map[string]string // the effective fields of its scenario, by path
-	Machine  results.Machine
 }
