@@ -69,8 +69,9 @@ func logins() []login {
 
 		// The chain of the server.
 		{"within-constraints", viaIP + "db.example.test", overTLS, ""},
-		{"", viaIP + "db.example.test sslrootcert=sub.crt", refused, ""},
+		{"", viaIP + "db.example.test sslrootcert=sub.crt", refused, overTLS},
 		{"outside-constraints", viaIP + "db.other.test", refused, ""},
+		{"", viaIP + "db.other.test sslrootcert=sub.crt", refused, ""},
 		{"without-chain", viaIP + "db.example.test", refused, ""},
 		{"", viaIP + "db.example.test sslrootcert=bundle.crt", overTLS, ""},
 		{"client-only", full, refused, ""},

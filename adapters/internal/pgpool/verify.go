@@ -21,7 +21,7 @@ import (
 // A verifier checks the certificate of a server.
 type verifier struct {
 	roots         *x509.CertPool // nil for those of the system
-	intermediates *x509.CertPool // the certificates of the root file that are not self-signed
+	intermediates *x509.CertPool // the certificates of the root file whose issuer is in that file too
 	lists         revocationLists
 	hostName      string // "" if any name will do
 }
@@ -55,28 +55,33 @@ func (p parameters) verifier(hostName string) (_ *verifier, err error) {
 // systemRoots is the value of sslrootcert that selects the authorities of the operating system.
 const systemRoots = "system"
 
-// readRoots trusts only self-signed certificates, as OpenSSL does. Go would end a chain at any certificate of the file.
+// readRoots makes a chain go as far up as the file allows, so that the limits and revocation lists of every authority
+// apply, as in OpenSSL. Go would end a chain at any certificate of the file. Unlike OpenSSL, it trusts an authority
+// whose issuer is not in the file, because the user has named it and released connection strings rely on that.
 func (v *verifier) readRoots(file string) error {
 	data, err := os.ReadFile(file)
 	if err != nil {
 		return err
 	}
+	var all []*x509.Certificate
 	for block, rest := pem.Decode(data); block != nil; block, rest = pem.Decode(rest) {
-		if block.Type != "CERTIFICATE" {
-			continue
-		}
 		c, err := x509.ParseCertificate(block.Bytes)
-		switch {
-		case err != nil: // a bundle may have certificates that only OpenSSL accepts
-		case bytes.Equal(c.RawIssuer, c.RawSubject):
-			v.roots = cmp.Or(v.roots, x509.NewCertPool())
-			v.roots.AddCert(c)
-		default:
-			v.intermediates.AddCert(c)
+		if block.Type == "CERTIFICATE" && err == nil { // a bundle may have certificates that only OpenSSL accepts
+			all = append(all, c)
 		}
 	}
-	if v.roots == nil {
-		return fmt.Errorf("%s has no self-signed certificate in PEM format: add the root of the server's chain", file)
+	if len(all) == 0 {
+		return fmt.Errorf("%s has no certificate in PEM format", file)
+	}
+	v.roots = x509.NewCertPool()
+	for _, c := range all {
+		selfSigned := bytes.Equal(c.RawIssuer, c.RawSubject)
+		hasIssuer := slices.ContainsFunc(all, func(o *x509.Certificate) bool { return bytes.Equal(c.RawIssuer, o.RawSubject) })
+		if hasIssuer && !selfSigned {
+			v.intermediates.AddCert(c)
+		} else {
+			v.roots.AddCert(c)
+		}
 	}
 	return nil
 }
