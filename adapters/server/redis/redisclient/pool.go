@@ -147,6 +147,9 @@ func (p *pool) ProcessPipelineHook(goredis.ProcessPipelineHook) goredis.ProcessP
 	return func(ctx context.Context, commands []goredis.Cmder) error {
 		sent := false
 		err := p.with(ctx, func(c *goredis.Client) error {
+			for _, command := range commands {
+				command.SetErr(nil) // go-redis would keep an earlier attempt's error, which says that nothing was sent
+			}
 			_, err := c.Pipelined(ctx, func(pipe goredis.Pipeliner) error { return pipe.BatchProcess(ctx, commands...) })
 			sent = !errors.Is(err, errConnLost)
 			return err
