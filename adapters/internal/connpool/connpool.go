@@ -20,7 +20,7 @@ import (
 // Config describes the connections of a [Pool].
 type Config[C any] struct {
 	Size    int           // limits the connections, including those that are being opened or closed
-	MaxIdle time.Duration // how long a connection may be unused
+	MaxIdle time.Duration // how long a connection may be unused; 0 means no limit
 	// Open connects and logs in. It needs a timeout of its own, because a login outlives the request that began it.
 	Open func(context.Context) (C, error)
 	// Usable reports whether a connection can carry another request. It must not wait for the server.
@@ -248,7 +248,7 @@ func (p *Pool[C]) logIn(w *waiter[C]) {
 }
 
 func (p *Pool[C]) scheduleExpiry() {
-	if p.expiry == nil && len(p.idle) > 0 {
+	if p.cfg.MaxIdle > 0 && p.expiry == nil && len(p.idle) > 0 {
 		p.expiry = time.AfterFunc(p.cfg.MaxIdle-time.Since(p.idle[0].since), p.expire)
 	}
 }

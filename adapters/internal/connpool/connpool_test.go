@@ -165,3 +165,22 @@ func TestCloseEndsRequests(t *testing.T) {
 		s.wantRequests(t.Context(), t, 1, 0, connpool.ErrClosed)
 	})
 }
+
+func TestIdleConnectionsStayWithoutALimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := new(server)
+		p := connpool.New(connpool.Config[*conn]{Size: size, Open: s.logIn, Usable: func(*conn) bool { return true }, Close: func(*conn) {}})
+		defer p.Close()
+		for range 2 {
+			c, err := p.Acquire(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			p.Release(c)
+			time.Sleep(time.Hour)
+		}
+		if n := s.logins.Load(); n != 1 {
+			t.Errorf("%d logins, want 1", n)
+		}
+	})
+}

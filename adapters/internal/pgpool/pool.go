@@ -39,13 +39,13 @@ func Join(o Options) *database.Existing {
 			return nil, err
 		}
 		cfg.DialFunc, cfg.ConnectTimeout = pgconn.DialFunc(dial), max(cfg.ConnectTimeout, o.LoginTimeout)
-		return &pool{conns: newConns(cfg, size), address: at.ClientAt(patroni.Port), isolation: o.Isolation, products: products}, nil
+		return &pool{conns: newConns(cfg, size, database.MaxIdle), address: at.ClientAt(patroni.Port), isolation: o.Isolation, products: products}, nil
 	}, database.Access{ReadOnly: o.ReadOnly, ReplicaReads: o.ReplicaReads, Noun: "table", Replica: "standby", Sharding: products})
 }
 
-// Plain returns a pool of connections that the caller has configured. It does not look for shards.
+// Plain returns a pool of connections that the caller has configured. It keeps idle ones, and does not look for shards.
 func Plain(cfg *pgx.ConnConfig, size int, isolation patroni.Isolation) database.Pool {
-	return &pool{conns: newConns(cfg, size), isolation: isolation}
+	return &pool{conns: newConns(cfg, size, 0), isolation: isolation}
 }
 
 // A pool implements [database.Pool].
@@ -56,9 +56,9 @@ type pool struct {
 	products  *database.Products // nil for [Plain]
 }
 
-func newConns(cfg *pgx.ConnConfig, size int) *connpool.Pool[*pgx.Conn] {
+func newConns(cfg *pgx.ConnConfig, size int, maxIdle time.Duration) *connpool.Pool[*pgx.Conn] {
 	return connpool.New(connpool.Config[*pgx.Conn]{
-		Size: size, MaxIdle: database.MaxIdle, Usable: usable, Close: closeConn,
+		Size: size, MaxIdle: maxIdle, Usable: usable, Close: closeConn,
 		Open: func(ctx context.Context) (*pgx.Conn, error) { return pgx.ConnectConfig(ctx, cfg) },
 	})
 }

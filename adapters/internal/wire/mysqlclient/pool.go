@@ -8,6 +8,7 @@ import (
 	"net"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"github.com/go-sql-driver/mysql"
 
@@ -41,8 +42,12 @@ func newPool(base *mysql.Config, address string, dial database.DialFunc, size in
 	p.selected = cfg.DBName
 	p.db = sql.OpenDB(connector{cfg, dial})
 	p.db.SetMaxIdleConns(0)
+	var maxIdle time.Duration
+	if p.guard != nil { // the application of an existing cluster needs its share of max_connections
+		maxIdle = database.MaxIdle
+	}
 	p.conns = connpool.New(connpool.Config[*sql.Conn]{
-		Size: size, MaxIdle: database.MaxIdle, Open: p.db.Conn, Usable: usable,
+		Size: size, MaxIdle: maxIdle, Open: p.db.Conn, Usable: usable,
 		Close: func(c *sql.Conn) { _ = c.Close() }, // an error means that it was already broken
 	})
 	return p, nil
