@@ -6,6 +6,7 @@
 package adapters
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -25,6 +26,8 @@ type System struct {
 	About string // one-line description of the system
 	// Aliases are other names of the system.
 	Aliases []string
+	// recordedAs is the name that [Lookup] gives the system, and so its results, if that is not Name.
+	recordedAs string
 	// Nodes is the system's fixed cluster size, or 0 if the size is configurable.
 	Nodes int
 	// Resizable means that Nodes only replaces the default size of a scenario.
@@ -104,6 +107,7 @@ func Lookup(name string) (System, error) {
 	for _, list := range []func() []System{Systems, Servers, ClientsOnly, Broken} {
 		for _, s := range list() {
 			if s.Name == name || slices.Contains(s.Aliases, name) {
+				s.Name = cmp.Or(s.recordedAs, s.Name)
 				return s, nil
 			}
 			names = append(names, s.Name)

@@ -58,3 +58,14 @@ func TestMySQLAndMariaDBAreDistinguished(t *testing.T) {
 		}
 	}
 }
+
+// Results of mariadb have always had the adapter mysql, but that name must not start MySQL.
+func TestMariaDBKeepsItsRecordedName(t *testing.T) {
+	s, err := adapters.Lookup("mariadb")
+	if err != nil || s.Name != "mysql" {
+		t.Fatalf("the name is %q, with the error %v", s.Name, err)
+	}
+	if _, err := s.Prepare(s.Effective(nil)); err == nil || !strings.Contains(err.Error(), "--endpoints") {
+		t.Errorf("without endpoints: %v, want an error that asks for them", err)
+	}
+}
