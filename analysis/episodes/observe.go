@@ -38,7 +38,7 @@ type Observation struct {
 	LostWorkloadWrites int `json:"lost_workload_writes,omitempty"`
 	// Unobserved is the further downtime that time in which the service was not observed may hide.
 	Unobserved analysis.MS `json:"unobserved_ms,omitempty"`
-	// Shared is the longest full outage that counts for a later fault, although this one was still active.
+	// Shared is the longest full outage that counts for a later fault, for as long as this one was still active.
 	Shared analysis.MS `json:"shared_ms,omitempty"`
 	// Routed is set if one sender sent all probes, instead of one for each node.
 	Routed bool `json:"routed,omitempty"`

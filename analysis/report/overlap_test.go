@@ -47,7 +47,8 @@ func TestOverlappingFaultsShareAnOutage(t *testing.T) {
 		shared               float64
 		cell                 string
 	}{
-		"it begins with the later fault":  {overlapping(5*time.Second, sec(5, 8.5)), 3.5, 3.5, 3.5, 3.5, "(shared)"},
+		"it begins with the later fault":  {overlapping(5*time.Second, sec(5, 8.5)), 3, 3.5, 3.5, 3, "(shared)"},
+		"it outlasts the first fault":     {overlapping(7300*msec, sec(7.3, 11.5)), 0.7, 4.2, 4.2, 0.7, "(shared)"},
 		"the faults begin 1 ms apart":     {overlapping(4001*msec, sec(4.001, 8)), 4, 4, 4, 4, "(shared)"},
 		"the first fault has its own":     {overlapping(6*time.Second, sec(4, 5), sec(6, 8)), 1, 2, 3, 2, "s shared)"},
 		"the first fault was over":        {overlapping(5*time.Second, sec(8.2, 9)), 0, 0.8, 0.8, 0, ""},
@@ -72,6 +73,9 @@ func TestOverlappingFaultsShareAnOutage(t *testing.T) {
 			if got := s.Episodes[0].Outcome.Ending; (got == analysis.Unharmed || got == analysis.Degraded) != none {
 				t.Errorf("the first fault's outcome is %q", got)
 			}
+			if got := s.Episodes[0].Outcome.Ending; got == analysis.BeyondHealing {
+				t.Error("the first fault is blamed for the outage after its healing")
+			}
 			summary := shardEnding(t, []analysis.Summary{*s})
 			if !strings.Contains(summary, c.cell) || strings.Contains(summary, "A shared outage") != (c.shared > 0) {
 				t.Errorf("want a cell with %q, and its note:\n%s", c.cell, summary)
@@ -82,7 +86,7 @@ func TestOverlappingFaultsShareAnOutage(t *testing.T) {
 
 // A projection adds up the episodes of episodes.json, so only one of them may have the outage as its own.
 func TestSharedOutageIsStoredOnce(t *testing.T) {
-	s := overlapping(5*time.Second, recordtest.Sec(5, 8.5))
+	s := overlapping(5*time.Second, recordtest.Sec(5, 7.5))
 	var own, shared float64
 	for _, o := range episodes.Observe([]analysis.Summary{s}) {
 		own += o.Out.Value

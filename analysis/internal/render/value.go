@@ -322,7 +322,7 @@ func legend(cells []section.Cell) (notes []string) {
 		notes = append(notes, "≤ An upper bound: an outage had not ended when the measurement did.")
 	}
 	if has(func(_ section.Cell, v view.Value) bool { return v.Shared() > 0 }) {
-		notes = append(notes, "A shared outage happened while this fault and a later one were active. The later fault has it too, and totals count it once.")
+		notes = append(notes, "A shared outage is the downtime while this fault and a later one were active. The later fault has the whole outage, and totals count it once.")
 	}
 	if has(func(_ section.Cell, v view.Value) bool { return v.Weak }) {
 		notes = append(notes, "≈ This percentile rests on few requests, or on a few bursts of slow ones.")
