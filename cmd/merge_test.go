@@ -229,3 +229,24 @@ func TestSpeedOfUnequalMachinesIsMarked(t *testing.T) {
 		}
 	}
 }
+
+func TestMergeAcceptsOtherCheckouts(t *testing.T) {
+	root := t.TempDir()
+	for index, checkout := range []string{"ws", "ws@2"} {
+		slice := fmt.Sprintf("%d/9", index+8) // these are empty, so no node has to start
+		if err := os.Mkdir(filepath.Join(root, checkout), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		t.Chdir(filepath.Join(root, checkout))
+		if err := os.WriteFile("node.sh", []byte("#!/bin/sh\n"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		wantCode(t, exit.OK, "run", "steady", "--maelstrom", "./node.sh", "--repeat", "1", "--slice", slice, "--out", "../run/"+checkout)
+		wantCode(t, exit.OK, "explore", "--maelstrom", "./node.sh", "--trials", "1", "--slice", slice, "--out", "../search/"+checkout)
+		sets := []string{"--set=nodes=5", "--set=seed=3"}
+		wantCode(t, exit.OK, "scorecard", "--quick", "--systems", "raft", sets[index], sets[1-index], "--slice", slice, "--out", "../card/"+checkout)
+	}
+	for _, kind := range []string{"run", "search", "card"} {
+		wantCode(t, exit.Invalid, "merge", filepath.Join(root, kind), "--out", t.TempDir())
+	}
+}

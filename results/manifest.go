@@ -39,6 +39,8 @@ type Manifest struct {
 
 	Slice  slicing.Slice `json:"slice,omitzero"`   // set if Trials are only one slice of the scenario's
 	Merged []MergedSlice `json:"merged,omitempty"` // set if the run was merged from slices
+	// Workdir is the working directory in which a slice was started.
+	Workdir string `json:"workdir,omitempty"`
 
 	// ScenarioWarnings describe the fields of the scenario that cannot mean what they say.
 	ScenarioWarnings []string `json:"scenario_warnings,omitempty"`

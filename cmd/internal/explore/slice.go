@@ -57,12 +57,8 @@ func (r *record) properties(dir string, outside assembly.Outside) (all []slicese
 	if err != nil {
 		return nil, err
 	}
-	sets, err := s.Sets()
-	if err != nil {
+	if all, err = sliceset.ScenarioProperties(s, r.Workdir); err != nil {
 		return nil, err
-	}
-	for _, set := range sets {
-		all = append(all, sliceset.Property{Name: set.Path, Value: set.Value})
 	}
 	return append(all, r.firstSettings().properties()...), nil
 }

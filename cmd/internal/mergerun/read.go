@@ -75,7 +75,7 @@ func read(set *sliceset.Set, subdir string, outside assembly.Outside) (*slicedRu
 			return nil, err
 		}
 		r.scenario = parsed[text]
-		return fieldsOf(r.scenario)
+		return sliceset.ScenarioProperties(r.scenario, manifests[in.Dir].Workdir)
 	})
 	if err != nil {
 		return nil, err
@@ -84,14 +84,6 @@ func read(set *sliceset.Set, subdir string, outside assembly.Outside) (*slicedRu
 		return nil, exit.BadInput(err)
 	}
 	return r, nil
-}
-
-func fieldsOf(s *scenario.Scenario) (fields []sliceset.Property, err error) {
-	sets, err := s.Sets()
-	for _, set := range sets {
-		fields = append(fields, sliceset.Property{Name: set.Path, Value: set.Value})
-	}
-	return fields, err
 }
 
 // findTrials looks up each trial of the scenario. Their names come from the scenario, and not from the manifests.

@@ -73,7 +73,7 @@ func (t *trial) copyTo(dir string) error {
 // manifest returns that of the whole run. It has an end only if every slice is complete.
 func (r *slicedRun) manifest() *results.Manifest {
 	m := r.slices[0].manifest
-	m.Slice, m.Command = slicing.Slice{}, slicing.Slice{}.Command(m.Command)
+	m.Slice, m.Workdir, m.Command = slicing.Slice{}, "", slicing.Slice{}.Command(m.Command)
 	m.Trials, m.Resumed, m.Kernels, m.OtherBuilds, m.ResumedOn = nil, nil, nil, nil, nil
 	if at := slices.IndexFunc(r.trials, func(t trial) bool { return t.from != nil }); at >= 0 {
 		m.Machine = r.trials[at].from.manifest.Machine

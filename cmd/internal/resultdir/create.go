@@ -30,6 +30,9 @@ func CreatePlanned(dir string, s *scenario.Scenario, command []string, target *k
 // Create is [CreatePlanned] for the trials of the share.
 func (share Share) Create(dir string, s *scenario.Scenario, command []string, target *kubetarget.Target) (run *results.Run, undo func() bool, err error) {
 	m := results.Manifest{Command: command, Slice: share.Slice, Trials: []results.Entry{}}
+	if !share.Slice.IsZero() {
+		m.Workdir, _ = os.Getwd() // without one, paths are compared as they are
+	}
 	for _, p := range share.Of(assembly.List(s)) {
 		m.Trials = append(m.Trials, results.Entry{Trial: p.Name, System: p.Label, Repeat: p.Repeat, State: results.Planned})
 	}

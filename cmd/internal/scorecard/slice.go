@@ -3,7 +3,6 @@ package scorecard
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -83,6 +82,7 @@ func checkSameSlice(dir string, earlier, now *scorecard.Card) error {
 	was := append(sliceset.Build(earlier.Versions), properties(earlier)...)
 	is := append(sliceset.Build(results.BuildVersions()), properties(now)...)
 	if differences := sliceset.Differences(was, is); differences != "" {
+		differences += sliceset.DescribeCommands(earlier.Command, now.Command)
 		return fmt.Errorf("%s holds slice %s of another scorecard (%s): choose a new directory", dir, now.Slice, differences)
 	}
 	return nil
@@ -90,15 +90,20 @@ func checkSameSlice(dir string, earlier, now *scorecard.Card) error {
 
 // properties returns what all slices of a scorecard have in common, apart from their build.
 func properties(c *scorecard.Card) []sliceset.Property {
-	command := slicing.Slice{}.Command(c.Command)
-	all := []sliceset.Property{{Name: "the command line", Value: shellword.Join(command[min(1, len(command)):]...)}}
-	for _, row := range c.Rows {
-		var steps []string
-		for _, name := range slices.Sorted(maps.Keys(row.Split)) {
-			steps = append(steps, fmt.Sprintf("%s %+v", name, row.Split[name]))
+	var all []sliceset.Property
+	for _, limit := range []string{"--time-limit", "--max-rate"} { // no scenario has them
+		if at := slices.Index(c.Command, limit); at >= 0 && at+1 < len(c.Command) {
+			all = append(all, sliceset.Property{Name: limit, Value: c.Command[at+1]})
 		}
-		digest := fmt.Sprintf("%.4x", sha256.Sum256([]byte(strings.Join(steps, "\n"))))
-		all = append(all, sliceset.Property{Name: "the digest of the scenarios of " + row.System, Value: digest})
+	}
+	for i, row := range c.Rows {
+		var steps []sliceset.Property
+		for _, name := range slices.Sorted(maps.Keys(row.Split)) {
+			step := row.Split[name]
+			where := fmt.Sprintf("%s of row %d in slice %d", name, i, step.Slice)
+			steps = append(steps, sliceset.Property{Name: where, Value: step.Scenario, Relative: step.Relative})
+		}
+		all = append(all, sliceset.Digest("the digest of the scenarios of "+row.System, steps))
 	}
 	return all
 }

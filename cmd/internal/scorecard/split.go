@@ -1,12 +1,12 @@
 package scorecard
 
 import (
-	"crypto/sha256"
-	"fmt"
+	"os"
 	"slices"
 	"time"
 
 	"nines/cmd/internal/runner"
+	"nines/cmd/internal/sliceset"
 	"nines/internal/base/slicing"
 	"nines/internal/comparison/scorecard"
 )
@@ -85,13 +85,14 @@ func division(groups []*group, slice slicing.Slice) runner.Division {
 
 // divide records in the rows which slice has each step, and returns the groups of this slice.
 func divide(c *scorecard.Card, groups []*group) (own []*group, err error) {
+	workdir, _ := os.Getwd() // without one, paths are compared as they are
 	for i, index := range assign(groups, c.Slice.Count) {
 		g := groups[i]
 		if c.Slice.Has(index) {
 			own = append(own, g)
 		}
 		for n, step := range g.steps {
-			text, err := g.pending[n].Scenario.YAML()
+			fields, err := sliceset.ScenarioProperties(g.pending[n].Scenario, workdir)
 			if err != nil {
 				return nil, err
 			}
@@ -99,7 +100,8 @@ func divide(c *scorecard.Card, groups []*group) (own []*group, err error) {
 			if row.Split == nil {
 				row.Split = make(map[string]scorecard.Assignment)
 			}
-			row.Split[step.name] = scorecard.Assignment{Slice: index, Scenario: fmt.Sprintf("%.8x", sha256.Sum256(text))}
+			both := sliceset.Digest(step.name, fields)
+			row.Split[step.name] = scorecard.Assignment{Slice: index, Scenario: both.Value, Relative: both.Relative}
 		}
 	}
 	return own, nil

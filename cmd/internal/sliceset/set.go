@@ -8,10 +8,12 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"nines/cmd/internal/exit"
 	"nines/internal/base/buildid"
 	"nines/internal/base/humanize"
+	"nines/internal/base/shellword"
 	"nines/internal/base/slicing"
 	"nines/results"
 )
@@ -64,7 +66,15 @@ func (s *Set) Missing() (missing []slicing.Slice) {
 func (s *Set) Command(slice slicing.Slice) []string { return slice.Command(s.Inputs[0].Command) }
 
 // A Property is something in which all slices must agree, such as a field of the scenario.
-type Property struct{ Name, Value string }
+type Property struct {
+	Name, Value string
+	// Relative is optional. It is Value with paths that start at the slice's working directory. Slices from different
+	// checkouts can be merged if they agree in either form.
+	Relative string
+}
+
+// Portable returns the form of the value that does not depend on where the checkout is.
+func (p Property) Portable() string { return cmp.Or(p.Relative, p.Value) }
 
 // Require returns an error that lists the differences, unless all inputs have the same properties. what names the
 // whole of them in the plural, such as "builds of nines". Properties also identify the set, so that a merge cannot
@@ -79,12 +89,38 @@ func (s *Set) Require(what string, propertiesOf func(Input) ([]Property, error))
 		if i == 0 {
 			want = got
 		}
-		if differences := Differences(want, got); differences != "" {
+		if differences := Differences(want, relocate(got, want)); differences != "" {
+			if s.Kind == Scorecard { // it records only digests of its scenarios
+				differences += DescribeCommands(s.Inputs[0].Command, in.Command)
+			}
 			return exit.BadInput(fmt.Errorf("%s and %s are slices of different %s, which cannot be merged: %s", s.Inputs[0].Dir, in.Dir, what, differences))
 		}
 	}
-	s.identity = append(s.identity, want...)
+	for _, p := range want {
+		s.identity = append(s.identity, Property{Name: p.Name, Value: p.Portable()})
+	}
 	return nil
+}
+
+// relocate returns got, but with the property from want wherever the two differ only in the location of the checkout.
+func relocate(got, want []Property) []Property {
+	got = slices.Clone(got)
+	for i, p := range got {
+		same := func(w Property) bool { return w.Name == p.Name && w.Portable() == p.Portable() }
+		if at := slices.IndexFunc(want, same); at >= 0 {
+			got[i] = want[at]
+		}
+	}
+	return got
+}
+
+// DescribeCommands continues a list of differences with the commands of two slices, unless they are the same.
+func DescribeCommands(a, b []string) string {
+	a, b = slicing.Slice{}.Command(a), slicing.Slice{}.Command(b)
+	if slices.Equal(a, b) {
+		return ""
+	}
+	return fmt.Sprintf("; the commands are %s against %s", shellword.Join(a...), shellword.Join(b...))
 }
 
 // Differences lists the first few properties that differ, or returns "".
@@ -106,8 +142,8 @@ func Differences(a, b []Property) string {
 	for _, name := range names {
 		switch one, other := values[name][0], values[name][1]; {
 		case one == other:
-		case len(one) > longest || len(other) > longest:
-			lines = append(lines, name+" differs")
+		case len(one) > longest || len(other) > longest || strings.Contains(one+other, "\n"):
+			lines = append(lines, fmt.Sprintf("%s has %q against %q", name, excerpt(one, other, longest), excerpt(other, one, longest)))
 		default:
 			lines = append(lines, fmt.Sprintf("%s is %s against %s", name, cmp.Or(one, "absent"), cmp.Or(other, "absent")))
 		}
@@ -115,15 +151,30 @@ func Differences(a, b []Property) string {
 	return humanize.Some(lines, most)
 }
 
+// excerpt returns up to size characters of a text, around its first difference from another.
+func excerpt(text, other string, size int) string {
+	own, others := []rune(text), []rune(other)
+	at := 0
+	for at < min(len(own), len(others)) && own[at] == others[at] {
+		at++
+	}
+	return string(own[max(0, at-size/2):min(len(own), at+size/2)])
+}
+
 // Build returns the properties that identify a build of nines. The ID of the binary counts only if no version
 // identifies its sources, because it also differs between compiler flags and CPU architectures.
 func Build(v results.Versions) []Property {
-	all := []Property{{"the version", v.Nines}, {"the revision", v.Revision}, {"uncommitted changes", strconv.FormatBool(v.Modified)}, {"Go", v.Go}}
+	all := []Property{
+		{Name: "the version", Value: v.Nines},
+		{Name: "the revision", Value: v.Revision},
+		{Name: "uncommitted changes", Value: strconv.FormatBool(v.Modified)},
+		{Name: "Go", Value: v.Go},
+	}
 	const unversioned = "(devel)"
 	isReleased := v.Nines != unversioned && !v.Modified && !slices.Contains(slices.Collect(maps.Values(v.Modules)), unversioned)
 	for _, module := range slices.Sorted(maps.Keys(v.Modules)) {
 		if module != buildid.Module || !isReleased {
-			all = append(all, Property{module, v.Modules[module]})
+			all = append(all, Property{Name: module, Value: v.Modules[module]})
 		}
 	}
 	return all

@@ -72,6 +72,7 @@ func (c *Card) RowOf(system string) int {
 type Assignment struct {
 	Slice    int    `json:"slice"`    // from 1
 	Scenario string `json:"scenario"` // a digest, which shows whether the slices have planned the same step
+	Relative string `json:"relative"` // the same, with paths that start at the working directory
 }
 
 // A Class is the systems that get the same workload, disks and links, and so are compared with each other.
