@@ -250,3 +250,29 @@ func TestMergeAcceptsOtherCheckouts(t *testing.T) {
 		wantCode(t, exit.Invalid, "merge", filepath.Join(root, kind), "--out", t.TempDir())
 	}
 }
+
+func TestPartOfARunDecidesNoComparison(t *testing.T) {
+	in, whole, partial := runSlices(t, 2, shortRun()...), t.TempDir(), t.TempDir()
+	slice := filepath.Join(in, "1")
+	wantCode(t, exit.OK, "merge", in, "--out", whole)
+	wantCode(t, exit.Invalid, "merge", slice, "--out", partial)
+	const againstBaseline = "--threshold=throughput > baseline - 50%"
+	wantCode(t, exit.OK, "compare", whole, whole, againstBaseline)
+	for _, part := range []string{slice, partial} {
+		for flag, want := range map[string]int{
+			"--threshold=median(throughput) > 5000": exit.Invalid,
+			"--threshold=throughput > 5000":         exit.Breached,
+			againstBaseline:                         exit.Invalid,
+		} {
+			wantCode(t, want, "compare", whole, part, flag)
+		}
+		wantCode(t, exit.Invalid, "compare", part, whole, againstBaseline)
+		wantCode(t, exit.OK, "compare", part, whole, "--threshold=throughput > 500")
+		wantCode(t, exit.Invalid, "merge", in, "--out", whole, "--baseline", part, againstBaseline)
+		for _, args := range [][]string{{"project", part}, {"report", part, "--figure", filepath.Join(t.TempDir(), "f.svg")}} {
+			if _, errs, _ := nines(t, args...); !strings.Contains(errs, "warning: "+part+": th") {
+				t.Errorf("%q does not warn: %s", args, errs)
+			}
+		}
+	}
+}

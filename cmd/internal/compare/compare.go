@@ -91,23 +91,12 @@ func statuses() map[compare.Outcome]threshold.Status {
 	return map[compare.Outcome]threshold.Status{compare.Kept: threshold.Pass, compare.Broken: threshold.Fail, compare.Unjudged: threshold.Inconclusive}
 }
 
-// whyIncomplete says which trials of a run are missing, or returns "".
-func whyIncomplete(run *compare.Run) string {
-	if slice := run.Manifest.Slice; !slice.IsZero() {
-		return fmt.Sprintf("%s is only slice %s of a run", run.Dir, slice)
-	}
-	if planned := len(run.Manifest.Trials); planned > len(run.Trials) {
-		return fmt.Sprintf("only %d of the %d trials in %s are complete", len(run.Trials), planned, run.Dir)
-	}
-	return ""
-}
-
 // evaluate applies the thresholds, and returns the final results of --fail-on followed by theirs.
 func (c *Request) evaluate(judged []compare.Judgement, run, baseline *compare.Run) []compare.Judgement {
 	for _, j := range judged {
 		c.Checks.AddShown(j.Condition, threshold.Result{Subject: j.Pair, Status: statuses()[j.Outcome], Detail: j.Why})
 	}
-	for i, r := range c.Checks.EvaluateRecorded(run.Summaries(), baseline.Summaries(), whyIncomplete(run)) {
+	for i, r := range c.Checks.EvaluateCompared(run, baseline) {
 		if i == len(judged) {
 			judged = append(judged, compare.Judgement{Pair: r.Subject, Condition: r.Threshold})
 		}

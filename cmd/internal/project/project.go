@@ -170,6 +170,7 @@ func (c *Request) systems(ctx context.Context, notes io.Writer) ([]project.Syste
 		if err != nil {
 			return nil, exit.BadInput(err)
 		}
+		resultdir.WarnIfIncomplete(notes, run)
 		if len(run.TrialDirs()) == 0 {
 			published, err := c.published(name, run)
 			if err != nil {

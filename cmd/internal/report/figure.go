@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 
 	"nines/analysis/plot"
@@ -20,10 +21,10 @@ func (c *Command) writeFigure(ctx context.Context, t console.Terminal) error {
 	if c.Against != "" || c.JSON || c.Tables || c.Histogram {
 		return exit.BadInput(errors.New("--figure writes only a chart: remove --against, --json, --tables and --histogram"))
 	}
-	return c.Draw(t.Out, c.Quiet, func() ([]plot.Chart, error) { return chartsOf(ctx, c.Dir) })
+	return c.Draw(t.Out, c.Quiet, func() ([]plot.Chart, error) { return chartsOf(ctx, t.Err, c.Dir) })
 }
 
-func chartsOf(ctx context.Context, dir string) ([]plot.Chart, error) {
+func chartsOf(ctx context.Context, warnings io.Writer, dir string) ([]plot.Chart, error) {
 	if scorecard.IsDir(dir) {
 		return scorecard.Charts(ctx, dir)
 	}
@@ -37,6 +38,7 @@ func chartsOf(ctx context.Context, dir string) ([]plot.Chart, error) {
 	if len(run.TrialDirs()) == 0 {
 		return nil, exit.BadInput(fmt.Errorf("%s has no complete trial: to recover a watch, run nines report without --figure first", dir))
 	}
+	resultdir.WarnIfIncomplete(warnings, run)
 	all, err := resultdir.SummarizeAll(ctx, run.TrialDirs())
 	if err != nil {
 		return nil, err

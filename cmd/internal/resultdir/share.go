@@ -1,8 +1,11 @@
 package resultdir
 
 import (
+	"fmt"
+	"io"
 	"slices"
 
+	"nines/analysis/compare"
 	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 	"nines/results"
@@ -41,6 +44,28 @@ func IsEmptySlice(run *results.Run) bool {
 // LacksTrials reports whether a run was merged without some of its trials. A missing slice may have had none.
 func LacksTrials(run *results.Run) bool {
 	m := run.Manifest()
+	return lacksTrials(&m, len(run.TrialDirs()))
+}
+
+func lacksTrials(m *results.Manifest, complete int) bool {
 	unfinished := func(s results.MergedSlice) bool { return s.Machine != nil && s.ToComplete != nil }
-	return m.Merged != nil && (len(run.TrialDirs()) < len(m.Trials) || slices.ContainsFunc(m.Merged, unfinished))
+	return m.Merged != nil && (complete < len(m.Trials) || slices.ContainsFunc(m.Merged, unfinished))
+}
+
+// WhyPartial says why a run is a slice or [LacksTrials]. For any other run, even an interrupted one, it returns "".
+func WhyPartial(run *compare.Run) string {
+	switch m := &run.Manifest; {
+	case !m.Slice.IsZero():
+		return fmt.Sprintf("%s is only slice %s of a run", run.Dir, m.Slice)
+	case lacksTrials(m, len(run.Trials)):
+		return run.Dir + " lacks the trials of a slice"
+	}
+	return ""
+}
+
+// WarnIfIncomplete prints a warning if a run is a slice, or was merged without some slices.
+func WarnIfIncomplete(w io.Writer, run *results.Run) {
+	if m := run.Manifest(); m.Incomplete() != "" {
+		fmt.Fprintf(w, "warning: %s: %s\n", run.Dir(), m.Incomplete())
+	}
 }

@@ -100,6 +100,9 @@ func (c *Checks) readBaselines(plans []Plan) error {
 				if r.baseline, err = resultdir.ReadForComparison(filepath.Join(c.Baseline, r.name)); err != nil {
 					return exit.BadInput(fmt.Errorf("--baseline: %w", err))
 				}
+				if why := resultdir.WhyPartial(&r.baseline); why != "" {
+					fmt.Fprintf(c.warnings, "warning: --baseline %s, so the thresholds that refer to it will be inconclusive\n", why)
+				}
 			}
 			if err := t.CheckBaseline(plans[i].Trials, r.baseline.Summaries()); err != nil {
 				return exit.BadInput(fmt.Errorf("--baseline %s: threshold %w", c.Baseline, err))

@@ -7,8 +7,10 @@ import (
 	"path/filepath"
 	"slices"
 
+	"nines/analysis/compare"
 	"nines/analysis/threshold"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
 	"nines/results"
 )
 
@@ -100,12 +102,37 @@ func (c *Checks) Doubt(dir, why string) {
 	if c == nil {
 		return
 	}
+	c.doubt(why, func(r *Result) bool { return r.Run == "" || r.Run == filepath.Base(dir) })
+}
+
+// doubt applies the rule of [Checks.Doubt] to the affected results, unless why is empty.
+func (c *Checks) doubt(why string, affected func(*Result) bool) {
 	for i := range c.results {
 		r := &c.results[i]
-		ofRun := r.Run == "" || r.Run == filepath.Base(dir)
-		if ofRun && (r.Status == threshold.Pass || r.Status == threshold.Fail && r.pooled) {
+		couldChange := r.Status == threshold.Pass || r.Status == threshold.Fail && r.pooled
+		if why != "" && couldChange && affected(r) {
 			r.Status = threshold.Inconclusive
 			r.Detail = fmt.Sprintf("%s; %s", r.Detail, why)
 		}
 	}
+}
+
+// doubtBaseline makes the comparisons of the named run with its baseline inconclusive, if that lacks the trials of a slice.
+func (c *Checks) doubtBaseline(name string, baseline *compare.Run) {
+	c.doubt(resultdir.WhyPartial(baseline), func(r *Result) bool { return r.Run == name && r.usesBaseline })
+}
+
+// EvaluateCompared is [Checks.EvaluateRecorded] for two runs, either of which may be a slice or an incomplete merge.
+func (c *Checks) EvaluateCompared(run, baseline *compare.Run) []Result {
+	if c == nil {
+		return nil
+	}
+	partial, interrupted := resultdir.WhyPartial(run), ""
+	if planned := len(run.Manifest.Trials); partial == "" && planned > len(run.Trials) {
+		interrupted = fmt.Sprintf("only %d of the %d trials in %s are complete", len(run.Trials), planned, run.Dir)
+	}
+	c.EvaluateRecorded(run.Summaries(), baseline.Summaries(), interrupted)
+	c.Doubt(run.Dir, partial)
+	c.doubtBaseline("", baseline)
+	return c.results
 }

@@ -79,11 +79,12 @@ type run struct {
 // A Result is the outcome of one threshold for one system.
 type Result struct {
 	threshold.Result
-	Threshold string
-	Run       string
-	shown     bool     // the command has already printed it
-	pooled    bool     // see [threshold.Threshold.Pools]
-	warnings  []string // the likely mistakes in the threshold
+	Threshold    string
+	Run          string
+	shown        bool // the command has already printed it
+	pooled       bool // see [threshold.Threshold.Pools]
+	usesBaseline bool
+	warnings     []string // the likely mistakes in the threshold
 }
 
 // FullDetail is the detail for a file or a page. That of a pass includes the warnings about its threshold, because
@@ -186,6 +187,7 @@ func (c *Checks) Evaluate(dir string, trials []analysis.Summary) {
 	for _, r := range c.runs {
 		if r.name == filepath.Base(dir) || len(c.runs) == 1 {
 			c.evaluate(r, trials, r.baseline.Summaries())
+			c.doubtBaseline(r.name, &r.baseline)
 			c.noteDifferences(r, dir)
 		}
 	}
@@ -254,7 +256,9 @@ func (c *Checks) evaluate(r *run, trials, baseline []analysis.Summary) {
 		}
 		warnings := threshold.Warnings(t.String(), t.failOn, nil)
 		for _, result := range c.decide(t.Threshold, trials, baseline) {
-			c.results = append(c.results, Result{Result: result, Threshold: text, Run: r.name, warnings: warnings, pooled: t.Pools()})
+			c.results = append(c.results, Result{
+				Result: result, Threshold: text, Run: r.name, warnings: warnings, pooled: t.Pools(), usesBaseline: t.UsesBaseline(),
+			})
 		}
 	}
 }
@@ -271,5 +275,12 @@ func AcceptingPartialViews(trials []analysis.Summary) []analysis.Summary {
 // AddShown adds the outcome of a --fail-on that the command evaluated and printed itself.
 func (c *Checks) AddShown(condition string, r threshold.Result) {
 	warnings := threshold.Warnings(condition, true, nil)
-	c.results = append(c.results, Result{Result: r, Threshold: "--fail-on '" + condition + "'", shown: true, warnings: warnings})
+	shown := Result{Result: r, Threshold: "--fail-on '" + condition + "'", shown: true, warnings: warnings}
+	if compare.IsLimit(condition) {
+		t, err := threshold.ParseFailOn(condition, nil)
+		shown.pooled = err != nil || t.Pools()
+	} else { // it compares the runs
+		shown.pooled, shown.usesBaseline = true, true
+	}
+	c.results = append(c.results, shown)
 }
