@@ -131,6 +131,11 @@ func (c *Request) divide() error {
 		}
 	}
 	c.Plans, c.Command = Split(c.Plans, c.Slice), c.Slice.Command(c.Command)
+	if len(c.Plans) > 1 { // the same slice of one scenario alone has other trials
+		for i := range c.Plans {
+			c.Plans[i].Command = c.Command
+		}
+	}
 	if c.Out != "" && hasSlice(c.Out, c.Plans) {
 		c.Resume = c.Out
 	}

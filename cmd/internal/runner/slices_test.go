@@ -153,3 +153,20 @@ func TestSliceMovesToAnotherMachineOnlyBetweenGroups(t *testing.T) {
 		}
 	}
 }
+
+func TestSliceOfASeriesRecordsTheCommandOfTheSeries(t *testing.T) {
+	s := clitest.Scenario(t, "systems: [raft, paxos]")
+	c := Request{
+		Command: []string{"nines", "run", "a", "b"},
+		Plans:   []Plan{{Scenario: s, Command: []string{"nines", "run", "a"}}, {Scenario: s, Command: []string{"nines", "run", "b"}}},
+	}
+	c.Slice = slicing.Slice{Index: 2, Count: 3}
+	if err := c.divide(); err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range c.Plans {
+		if want := []string{"nines", "run", "a", "b", "--slice", "2/3"}; !slices.Equal(p.Command, want) {
+			t.Errorf("got %q, want %q", p.Command, want)
+		}
+	}
+}
