@@ -276,3 +276,12 @@ func TestPartOfARunDecidesNoComparison(t *testing.T) {
 		}
 	}
 }
+
+func TestFailedFetchReplacesTheJUnitFile(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write(t, "junit.xml", `<testsuites errors="0"/>`)
+	wantCode(t, exit.Usage, "k8s", "merge", "-n", "db", "--kubeconfig", "absent.yaml", "--junit", "junit.xml")
+	if got := textOf(t, "junit.xml"); !strings.Contains(got, `errors="1"`) || !strings.Contains(got, "absent.yaml") {
+		t.Errorf("want the error in the report:\n%s", got)
+	}
+}

@@ -3,6 +3,7 @@ package k8s
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/k8s/k8sjob"
 	"nines/cmd/internal/merge"
+	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/quantity"
 	"nines/internal/kube/api"
 	"nines/internal/run/assembly"
@@ -37,13 +39,30 @@ func (*mergeCmd) Help() string {
 }
 
 func (c *mergeCmd) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
+	if err := thresholdreport.Reserve(ctx, c.CheckOptions(), thresholdreport.ErrRunning); err != nil {
+		return err
+	}
+	dir, err := c.fetch(ctx, t)
+	if err != nil {
+		return errors.Join(err, thresholdreport.Reserve(ctx, c.CheckOptions(), err))
+	}
+	if saved, _ := os.ReadDir(dir); len(saved) == 0 {
+		why := fmt.Errorf("no slice of Job %s was fetched", c.Name)
+		fmt.Fprintln(t.Err, "nines:", why)
+		return cmp.Or[error](thresholdreport.Reserve(ctx, c.CheckOptions(), why), exit.Status(exit.Invalid))
+	}
+	return (&merge.Command{Dirs: []string{dir}, Flags: c.Flags}).Run(ctx, t, outside)
+}
+
+// fetch waits for the slices, and returns the directory in which it has saved them.
+func (c *mergeCmd) fetch(ctx context.Context, t console.Terminal) (string, error) {
 	idle, err := quantity.Duration(c.IdleTimeout)
 	if err != nil || idle < 0 {
-		return exit.BadInput(fmt.Errorf("--idle-timeout %q: want a duration such as 30m", c.IdleTimeout))
+		return "", exit.BadInput(fmt.Errorf("--idle-timeout %q: want a duration such as 30m", c.IdleTimeout))
 	}
 	cluster, err := api.Access{File: c.Kubeconfig, Context: c.Context, Namespace: c.Namespace}.Connect(os.Getenv)
 	if err != nil {
-		return exit.BadInput(err)
+		return "", exit.BadInput(err)
 	}
 	defer cluster.Close()
 	show := console.NewDisplay(t.Err, false)
@@ -51,16 +70,8 @@ func (c *mergeCmd) Run(ctx context.Context, t console.Terminal, outside assembly
 	if c.Quiet {
 		fetcher.Print = func(string, ...any) {}
 	}
-	dir, err := fetcher.Fetch(ctx)
-	show.Close()
-	if err != nil {
-		return err
-	}
-	if saved, _ := os.ReadDir(dir); len(saved) == 0 {
-		fmt.Fprintf(t.Err, "nines: no slice of Job %s was fetched\n", c.Name)
-		return exit.Status(exit.Invalid)
-	}
-	return (&merge.Command{Dirs: []string{dir}, Flags: c.Flags}).Run(ctx, t, outside)
+	defer show.Close()
+	return fetcher.Fetch(ctx)
 }
 
 // parent returns the directory that will contain the merged results.

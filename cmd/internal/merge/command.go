@@ -31,6 +31,14 @@ type Flags struct {
 	cmdline.Output
 }
 
+// CheckOptions returns the flags that concern thresholds.
+func (c *Flags) CheckOptions() thresholdreport.Options {
+	return thresholdreport.Options{
+		Command: "nines merge", Thresholds: c.Threshold, FailOn: c.FailOn, Baseline: c.Baseline,
+		JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, AcceptPartialView: c.AcceptPartialView,
+	}
+}
+
 // Help returns the details for nines merge --help.
 func (*Command) Help() string {
 	return "Merges the results that nines run, scorecard or explore recorded with --slice I/N into one ordinary results directory, " +
@@ -61,11 +69,7 @@ func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.
 			return exit.BadInput(fmt.Errorf("--junit: %w", err))
 		}
 	}
-	o := thresholdreport.Options{
-		Command: "nines merge", Thresholds: c.Threshold, FailOn: c.FailOn, Baseline: c.Baseline,
-		JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, AcceptPartialView: c.AcceptPartialView,
-	}
-	return thresholdreport.RunInterruptible(ctx, t.Err, o, func(checks *thresholdreport.Checks) error {
+	return thresholdreport.RunInterruptible(ctx, t.Err, c.CheckOptions(), func(checks *thresholdreport.Checks) error {
 		if notFound != nil { // returned here, so that the JUnit file has it
 			return notFound
 		}

@@ -2,6 +2,7 @@ package thresholdreport
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -9,12 +10,25 @@ import (
 	"os"
 	"path/filepath"
 
+	"nines/cmd/internal/exit"
 	"nines/internal/base/redact"
 )
 
+// ErrRunning is the failure in the JUnit file of a command that has not ended.
+var ErrRunning = errors.New("nines is still running, or was killed before it could write its results")
+
+// Reserve writes a JUnit file that fails with why, for a command that has work to do before it can call [Run].
+func Reserve(ctx context.Context, o Options, why error) error {
+	c := &Checks{Options: o, secrets: redact.FromContext(ctx)}
+	if err := c.reserveJUnit(why); err != nil {
+		return exit.BadInput(fmt.Errorf("--junit: %w", err))
+	}
+	return nil
+}
+
 // reserveJUnit refuses a path that cannot or should not be written. It then writes a failing
 // report, so that a command that is killed does not leave the passing report of an earlier one.
-func (c *Checks) reserveJUnit() error {
+func (c *Checks) reserveJUnit(why error) error {
 	if c.JUnit == "" {
 		return nil
 	}
@@ -31,7 +45,7 @@ func (c *Checks) reserveJUnit() error {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) && (c.Out == "" || !contains(dir, c.Out)) {
 		return fmt.Errorf("the directory %s does not exist: create it, or name a file in the directory of --out", dir)
 	}
-	return c.writeJUnit(errors.New("nines is still running, or was killed before it could write its results"), nil)
+	return c.writeJUnit(why, c.secrets)
 }
 
 // checkReplaceable returns an error if writing the JUnit report would overwrite another kind of file,

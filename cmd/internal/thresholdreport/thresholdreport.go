@@ -107,8 +107,8 @@ const regressionTest = "regression test"
 func Run(ctx context.Context, w io.Writer, o Options, command func(*Checks) error) error {
 	secrets := redact.FromContext(ctx)
 	c := &Checks{Options: o, warnings: secrets.Writer(w), secrets: secrets}
-	if err := c.reserveJUnit(); err != nil {
-		return exit.BadInput(fmt.Errorf("--junit: %w", err))
+	if err := Reserve(ctx, o, ErrRunning); err != nil {
+		return err
 	}
 	err := c.parse()
 	if err == nil {
