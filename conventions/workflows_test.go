@@ -90,6 +90,29 @@ func TestWorkflowSurvivesFailedSlice(t *testing.T) {
 	}
 }
 
+// A failed job is run again, and only its latest attempt is merged.
+func TestSliceWithViolationIsNotRunAgain(t *testing.T) {
+	_, err := exec.LookPath("bash")
+	testenv.Require(t, err)
+	dir := t.TempDir()
+	if err := os.Mkdir(filepath.Join(dir, "bin"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	_, w := guideWorkflows(t)
+	var script string
+	for _, step := range w.Jobs["slice"].Steps {
+		script += regexp.MustCompile(`\$\{\{.*?\}\}`).ReplaceAllString(step.Run, "1")
+	}
+	for code := range 5 {
+		write(t, filepath.Join(dir, "bin/nines"), "#!/bin/sh\nexit "+strconv.Itoa(code)+"\n")
+		step := exec.CommandContext(t.Context(), "bash", "-ec", script)
+		step.Dir = dir
+		if err := step.Run(); (err == nil) != (code <= 1) {
+			t.Errorf("after exit code %d, the step ends with %v", code, err)
+		}
+	}
+}
+
 // TestWorkflowMergesLatestAttempts runs the step of the merge, with a binary that prints its arguments.
 func TestWorkflowMergesLatestAttempts(t *testing.T) {
 	_, err := exec.LookPath("bash")
