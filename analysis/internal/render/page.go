@@ -118,6 +118,12 @@ func subtitle(r *section.Report) string {
 		parts = append(parts, "simulated")
 	}
 	m := &r.Manifest
+	switch { // violations can displace the headline that says so
+	case !m.Slice.IsZero():
+		parts = append(parts, "only slice "+m.Slice.String())
+	case m.Incomplete() != "":
+		parts = append(parts, "incomplete run")
+	}
 	if !m.Started.IsZero() {
 		parts = append(parts, m.Started.UTC().Format("2 January 2006 15:04 UTC"))
 	}
