@@ -112,6 +112,8 @@ func TestTrialLifecycle(t *testing.T) {
 		t.Fatal(err)
 	}
 	facts.Schema, facts.Trial = Schema, "etcdraft-1"
+	manifest := run.Manifest()
+	facts.Machine = manifest.Machine.OfTrial()
 	if !reflect.DeepEqual(rec, Record{facts, faults, events}) {
 		t.Errorf("read back %+v", rec)
 	}

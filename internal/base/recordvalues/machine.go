@@ -21,18 +21,21 @@ type Machine struct {
 	Filesystem string `json:"filesystem,omitempty"`
 }
 
-// Traits describes what may affect the speed of a machine, with the CPU first. Machines with equal traits are of
-// the same kind. Memory is rounded, because the kernels of equal machines reserve slightly different amounts.
+// Traits describes what may affect the speed of a machine. Machines with equal traits are of the same kind. Memory is
+// rounded, because the kernels of equal machines reserve slightly different amounts.
 func (m Machine) Traits() []string {
-	cores := humanize.Count(m.Cores, "core")
+	cpus := humanize.Count(m.Cores, "core")
+	if m.CPU != "" { // not every architecture names it
+		cpus += " of " + m.CPU
+	}
 	if m.GoMaxProcs > 0 && m.GoMaxProcs != m.Cores {
-		cores += fmt.Sprintf(" with GOMAXPROCS %d", m.GoMaxProcs)
+		cpus += fmt.Sprintf(" (GOMAXPROCS %d)", m.GoMaxProcs)
 	}
 	memory := ""
 	if m.Memory > 0 {
 		memory = fmt.Sprintf("%.0f GiB", float64(m.Memory)/(1<<30))
 	}
-	return []string{m.CPU, cores, memory, m.Arch, strings.TrimSpace(m.OS + " " + m.Kernel), m.Filesystem}
+	return []string{cpus, memory, m.Arch, strings.TrimSpace(m.OS + " " + m.Kernel), m.Filesystem}
 }
 
 // Kind joins the traits.

@@ -71,7 +71,7 @@ func Gaps(all []Record) (sentences []string) {
 	return sentences
 }
 
-// Describe says where the slices ran, by model, as in "3 slices on ci-1, ci-2 (AMD EPYC, 2 cores, …); ci-3 (AMD EPYC, 4 cores, …)".
+// Describe says where the slices ran, by model, as in "3 slices on ci-1, ci-2 (2 cores of AMD EPYC, …); ci-3 (4 cores of AMD EPYC, …)".
 func Describe(all []Record) string {
 	all = slices.DeleteFunc(slices.Clone(all), Record.IsMissing)
 	var models, phrases []string
