@@ -146,3 +146,15 @@ func TestSlicesOfOtherSearchesAreRefused(t *testing.T) {
 		t.Errorf("want the builds as the reason: %s", errs)
 	}
 }
+
+func TestSlicesDoNotShareSSHHosts(t *testing.T) {
+	for _, command := range []string{"scorecard", "explore"} {
+		args := strings.Fields(command + " --systems etcd --set host=ssh --set hosts=[127.0.0.1,127.0.0.2,127.0.0.3] --dry-run")
+		if out, _ := exitsWith(t, exit.OK, args...); strings.Contains(out, "--slice") {
+			t.Errorf("%s suggests slices: %s", command, out)
+		}
+		if _, errs := exitsWith(t, exit.Usage, append(args, "--slice", "2/3")...); !strings.Contains(errs, "the same SSH hosts") {
+			t.Errorf("%s: want the hosts as the reason: %s", command, errs)
+		}
+	}
+}

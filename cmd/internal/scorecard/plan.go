@@ -79,7 +79,7 @@ func runPlans(ctx context.Context, t console.Terminal, o runner.Options, plans [
 			return err
 		}
 	}
-	if o.DryRun {
+	if o.DryRun && checkSliceable(groups) == nil {
 		o = o.Describing(division(groups, card.Slice))
 	}
 	if err := reviewScorecard(ctx, t, o, restrict(plans, own)); err != nil {

@@ -83,8 +83,23 @@ func division(groups []*group, slice slicing.Slice) runner.Division {
 	}
 }
 
+// checkSliceable is [runner.CheckSliceable] for all steps, including those of other slices.
+func checkSliceable(groups []*group) error {
+	for _, g := range groups {
+		for _, step := range g.pending {
+			if err := runner.CheckSliceable(step.Scenario); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // divide records in the rows which slice has each step, and returns the groups of this slice.
 func divide(c *scorecard.Card, groups []*group) (own []*group, err error) {
+	if err := checkSliceable(groups); err != nil {
+		return nil, err
+	}
 	workdir, _ := os.Getwd() // without one, paths are compared as they are
 	for i, index := range assign(groups, c.Slice.Count) {
 		g := groups[i]
