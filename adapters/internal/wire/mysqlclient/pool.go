@@ -40,7 +40,13 @@ func newPool(base *mysql.Config, address string, dial database.DialFunc, size in
 		return nil, err
 	}
 	p.selected = cfg.DBName
-	p.db = sql.OpenDB(connector{cfg, dial})
+	p.open(connector{cfg, dial}, size)
+	return p, nil
+}
+
+// open prepares the connections of p. It does not connect yet.
+func (p *pool) open(c driver.Connector, size int) {
+	p.db = sql.OpenDB(c)
 	p.db.SetMaxIdleConns(0)
 	var maxIdle time.Duration
 	if p.guard != nil { // the application of an existing cluster needs its share of max_connections
@@ -50,7 +56,6 @@ func newPool(base *mysql.Config, address string, dial database.DialFunc, size in
 		Size: size, MaxIdle: maxIdle, Open: p.db.Conn, Usable: usable,
 		Close: func(c *sql.Conn) { _ = c.Close() }, // an error means that it was already broken
 	})
-	return p, nil
 }
 
 // usable makes the check with which [sql.DB] reuses a connection. It sends nothing.

@@ -2,7 +2,6 @@ package mysqlclient
 
 import (
 	"context"
-	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"io"
@@ -60,9 +59,12 @@ func (r *mockRows) Next(into []driver.Value) error {
 	return nil
 }
 
+func (mockServer) ResetSession(context.Context) error { return nil }
+
 func mockPool(t *testing.T, a answers) *pool {
 	a["@@read_only"] = "0\t0\t0 host:4000" // every tidb-server, and the primary of every Vitess shard, has its own address
-	p := &pool{db: sql.OpenDB(mockServer{t: t, answers: a}), guard: new(guard), products: &database.Products{Detect: detectProduct}}
+	p := &pool{guard: new(guard), products: &database.Products{Detect: detectProduct}}
+	p.open(mockServer{t: t, answers: a}, 1)
 	t.Cleanup(p.Close)
 	return p
 }
