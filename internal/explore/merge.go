@@ -85,7 +85,7 @@ func (s *State) addProgress(part *SliceResult) {
 	s.Inconclusive = cmp.Or(from.Inconclusive, s.Inconclusive)
 }
 
-// wouldKeep reports whether the trial behind a finding of a slice would have been a new finding after those of the state.
+// wouldKeep reports whether a finding of a slice would have been a new one after those of the state.
 func (s *State) wouldKeep(f *Finding) bool {
 	listed := slices.ContainsFunc(s.Findings, func(other *Finding) bool { return other.Kind == f.Kind })
 	job := Job{Known: s.knownKinds()}

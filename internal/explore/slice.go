@@ -2,6 +2,7 @@ package explore
 
 import (
 	"math/rand/v2"
+	"slices"
 
 	"nines/internal/base/slicing"
 )
@@ -84,4 +85,9 @@ func (s *Search) noteForMerge(o *Outcome, found *Finding) {
 		}
 	}
 	addCounts(&s.State.Symptoms, kinds)
+	for _, f := range s.State.Findings {
+		if kinds[f.Kind] > 0 { // a symptom that this trial lacks does not explain the finding
+			f.Beside = slices.DeleteFunc(f.Beside, func(y Symptom) bool { return kinds[y.Kind] == 0 })
+		}
+	}
 }

@@ -185,3 +185,21 @@ func TestMergeListsEachFindingOnce(t *testing.T) {
 		}
 	}
 }
+
+// The whole search lists a symptom as soon as one trial shows it without an earlier finding.
+func TestMergeKeepsAFindingThatLaterStoodAlone(t *testing.T) {
+	lost, stale := Symptom{Class: Safety, Kind: "durable"}, Symptom{Class: Safety, Kind: "linearizable"}
+	for want, later := range map[int][]Symptom{1: {stale, lost}, 2: {stale}} {
+		second := &Search{Slice: slicing.Slice{Index: 2, Count: 2}, State: State{Findings: []*Finding{{Symptom: stale, Trial: 2}}}}
+		second.noteForMerge(&Outcome{Symptoms: []Symptom{stale, lost}}, second.State.Findings[0])
+		second.noteForMerge(&Outcome{Symptoms: later}, nil)
+		noCopy := func(_, _ string) error { return nil }
+		merged, err := spaceOf(t, "paxos").Merge(t.TempDir(), []SliceResult{
+			{slicing.Slice{Index: 1, Count: 2}, &State{Findings: []*Finding{{Symptom: lost, Trial: 1}}}, noCopy},
+			{second.Slice, &second.State, noCopy},
+		})
+		if err != nil || len(merged.Findings) != want {
+			t.Errorf("after a trial with %v: %d findings (%v), want %d", later, len(merged.Findings), err, want)
+		}
+	}
+}

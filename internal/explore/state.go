@@ -23,7 +23,7 @@ type Finding struct {
 	Deterministic bool `json:"deterministic"`
 	// VariesSeed means that each repetition has the next seed, because that shows the symptom more often.
 	VariesSeed bool `json:"varies_seed,omitempty"`
-	// Beside has the other symptoms of the trial that found it. Only a slice records them.
+	// Beside has the symptoms that came with it in every trial since it was found. Only a slice records them.
 	Beside []Symptom `json:"beside,omitempty"`
 }
 
