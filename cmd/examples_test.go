@@ -75,6 +75,8 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 		t.Fatal(err)
 	case slices.ContainsFunc(args, placeholder.MatchString):
 		return
+	case k.Command() == "k8s merge": // never contact the cluster of the user's kubeconfig
+		return
 	}
 	switch name, _, _ := strings.Cut(k.Command(), " "); name {
 	case "run":
@@ -297,7 +299,7 @@ func setUpExampleDir(t *testing.T, repository string, all []example) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	shown := map[string]string{"history.csv": "session,node,kind,key,arg,result,outcome,due_ms", "faults.csv": "fault,start_ms", "queue.csv": "session,node,kind,key,arg,result,outcome,sent_ms"}
+	shown := map[string]string{"history.csv": "session,node,kind,key,arg,result,outcome,due_ms", "faults.csv": "fault,start_ms"}
 	for _, b := range block.FindAllStringSubmatch(string(histories), -1) {
 		for file, begins := range shown {
 			if strings.HasPrefix(b[1], begins) {
@@ -326,6 +328,11 @@ func setUpExampleDir(t *testing.T, repository string, all []example) {
 		"pgbench_log.4711.1": "cmd/internal/analyze/testdata/requestlogs/pgbench-stall-thread-1.gz",
 	} {
 		if err := os.Symlink(filepath.Join(repository, target), name); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, checkout := range []string{"base", "change"} { // those of the workflow for pull requests
+		if err := os.Symlink(".", checkout); err != nil {
 			t.Fatal(err)
 		}
 	}

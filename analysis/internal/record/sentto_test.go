@@ -1,17 +1,15 @@
-package record_test
+package record
 
 import (
 	"testing"
-	"time"
 
-	"nines/analysis/internal/recordtest"
 	"nines/bench"
+	"nines/results"
 )
 
 func TestWriteWithoutHolderGoesToNoNode(t *testing.T) {
-	in := recordtest.Offered([]time.Duration{time.Second})
-	in.Facts.Object = bench.Election
-	trial := recordtest.Load(in)
+	in := Input{Facts: results.Facts{Object: bench.Election, Nodes: []string{"n1"}}}
+	trial := New(in)
 	for name, c := range map[string]struct {
 		class bench.Class
 		token uint64
