@@ -10,6 +10,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/internal/comparison/scorecard"
 	"nines/internal/test/testenv"
+	"nines/results"
 )
 
 func TestSlicesOfAScorecard(t *testing.T) {
@@ -36,7 +37,8 @@ func TestSlicesOfAScorecard(t *testing.T) {
 		t.Errorf("want the gaps in: %s", printed)
 	}
 	exitsWith(t, exit.Usage, sliceOf(append(command, "--seed", "7"), root, 2, 4)...)
-	for index := 1; index <= 4; index++ { // one has finished, one is continued, one is new, and one is empty
+	wantFinished(t, sliceOf(command, root, 1, 4)...)
+	for index := 2; index <= 4; index++ { // one is continued, one is new, and one is empty
 		exitsWith(t, exit.OK, sliceOf(command, root, index, 4)...)
 	}
 	if pages, _ := filepath.Glob(filepath.Join(root, "*", scorecard.PageFile)); pages != nil {
@@ -56,5 +58,33 @@ func TestSlicesOfAScorecard(t *testing.T) {
 		}
 		mergeUnchanged(t, code, root, merged)
 		wantWhole(merged)
+	}
+}
+
+func TestUnfinishedStepKeepsItsViolation(t *testing.T) {
+	testenv.Slow(t)
+	t.Parallel()
+	root, merged := t.TempDir(), t.TempDir()
+	command := strings.Fields("scorecard --quick --systems broken-quorum --set faults[0].episodes=1 --set faults[0].for=4s")
+	exitsWith(t, exit.Violation, sliceOf(command, root, 1, 1)...)
+	manifests, _ := filepath.Glob(filepath.Join(root, "1", "broken-quorum", "*", results.ManifestFile))
+	if len(manifests) == 0 {
+		t.Fatal("the slice has no step")
+	}
+	for _, path := range manifests {
+		editJSON(t, path, func(m *results.Manifest) { m.Ended = nil })
+	}
+	if printed := mergeUnchanged(t, exit.Violation, root, merged); !strings.Contains(printed, "broken-quorum violated") {
+		t.Errorf("want the violation in: %s", printed)
+	}
+}
+
+func TestSlicesOfAScorecardDoNotShareSSHHosts(t *testing.T) {
+	args := strings.Fields("scorecard --systems etcd --set host=ssh --set hosts=[127.0.0.1,127.0.0.2,127.0.0.3] --dry-run")
+	if out, _ := exitsWith(t, exit.OK, args...); strings.Contains(out, "--slice") {
+		t.Errorf("the dry run suggests slices: %s", out)
+	}
+	if _, errs := exitsWith(t, exit.Usage, append(args, "--slice", "2/3")...); !strings.Contains(errs, "the same SSH hosts") {
+		t.Errorf("want the hosts as the reason: %s", errs)
 	}
 }

@@ -96,7 +96,8 @@ func TestSlicesOfASearch(t *testing.T) {
 	if got := junitOutcomes(t, junit)["paxos: no finding"]; got != "error" {
 		t.Errorf("the JUnit report has the incomplete search as %q", got)
 	}
-	for index := 1; index <= 3; index++ { // one has finished, one is continued, and one is new
+	wantFinished(t, sliceOf(command, root, 1, 3)...)
+	for index := 2; index <= 3; index++ { // one is continued, and one is new
 		exitsWith(t, exit.OK, sliceOf(command, root, index, 3)...)
 	}
 	mergeUnchanged(t, exit.OK, root, merged)
@@ -144,17 +145,5 @@ func TestSlicesOfOtherSearchesAreRefused(t *testing.T) {
 	}
 	if _, errs := exitsWith(t, exit.Usage, "merge", "a", "build"); !strings.Contains(errs, "different builds") {
 		t.Errorf("want the builds as the reason: %s", errs)
-	}
-}
-
-func TestSlicesDoNotShareSSHHosts(t *testing.T) {
-	for _, command := range []string{"scorecard", "explore"} {
-		args := strings.Fields(command + " --systems etcd --set host=ssh --set hosts=[127.0.0.1,127.0.0.2,127.0.0.3] --dry-run")
-		if out, _ := exitsWith(t, exit.OK, args...); strings.Contains(out, "--slice") {
-			t.Errorf("%s suggests slices: %s", command, out)
-		}
-		if _, errs := exitsWith(t, exit.Usage, append(args, "--slice", "2/3")...); !strings.Contains(errs, "the same SSH hosts") {
-			t.Errorf("%s: want the hosts as the reason: %s", command, errs)
-		}
 	}
 }

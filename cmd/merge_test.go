@@ -285,3 +285,28 @@ func TestFailedFetchReplacesTheJUnitFile(t *testing.T) {
 		t.Errorf("want the error in the report:\n%s", got)
 	}
 }
+
+// wantFinished checks that the command of a finished slice does not report its old results as new ones.
+func wantFinished(t *testing.T, args ...string) {
+	t.Helper()
+	if got := wantCode(t, exit.Usage, args...); !strings.Contains(got, "has already finished") {
+		t.Errorf("%q: want a finished slice as the reason: %s", args, got)
+	}
+}
+
+func TestSecondAttemptReplacesNoResults(t *testing.T) {
+	for _, command := range []string{ // the last of 64 slices is empty
+		strings.Join(shortRun(), " "), "run steady failover --time virtual", "explore --systems paxos --trials 1", "scorecard --quick --systems raft",
+	} {
+		first, second, merged := t.TempDir(), t.TempDir(), t.TempDir()
+		for _, root := range []string{first, second} {
+			wantCode(t, exit.OK, sliceOf(strings.Fields(command), root, 64, 64)...)
+		}
+		wantFinished(t, sliceOf(strings.Fields(command), first, 64, 64)...)
+		wantCode(t, exit.Invalid, "merge", first, "--out", merged)
+		wantCode(t, exit.Invalid, "merge", first, "--out", merged)
+		if got := wantCode(t, exit.Usage, "merge", second, "--out", merged); !strings.Contains(got, "another attempt") {
+			t.Errorf("%s: want the other attempt as the reason: %s", command, got)
+		}
+	}
+}

@@ -32,6 +32,7 @@ var linkRegistry = []string{
 	"cmd/internal/runner",
 	"cmd/internal/saturate",
 	"cmd/internal/scorecard",
+	"cmd/internal/sliceset",
 	"cmd/internal/thresholdreport",
 	"cmd/internal/trialproc",
 	"cmd/internal/watch",

@@ -2,6 +2,7 @@ package view
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 
@@ -107,6 +108,10 @@ func scoreOf(r *scorecard.Row) Score {
 		if t.Verdict == analysis.VerdictIllegal {
 			s.Violations = append(s.Violations, t)
 		}
+	}
+	steps := r.Steps.ByName()
+	for _, name := range slices.Sorted(maps.Keys(steps)) {
+		s.Violations = append(s.Violations, systemOf(steps[name].Violations).Trials...)
 	}
 	s.Verdict = NewSystem(r.System, slices.Concat(judged, s.Violations)).Verdict()
 	if len(faults.Trials) == 0 && s.Verdict == analysis.VerdictOK { // their slice is missing, and a healthy cluster shows too little

@@ -118,11 +118,6 @@ func (s *session) prepare(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if !s.record.Slice.IsZero() {
-		if err := runner.CheckSliceable(s.Scenario); err != nil {
-			return err
-		}
-	}
 	if err := s.makeSpaces(); err != nil {
 		return err
 	}

@@ -50,8 +50,9 @@ type record struct {
 	Slice   slicing.Slice        `json:"slice,omitzero"`
 	Command []string             `json:"command,omitempty"`
 	Slices  []slicerecord.Record `json:"slices,omitempty"` // a slice has only its own
-	// Workdir is the working directory in which a slice was started.
-	Workdir string `json:"workdir,omitempty"`
+	// Started and Workdir say when and in which working directory a slice was started.
+	Started time.Time `json:"started,omitzero"`
+	Workdir string    `json:"workdir,omitempty"`
 	// Original has the settings with which a slice was started, if --resume has changed them.
 	Original *Settings `json:"original,omitempty"`
 	// Continued means that --resume has made up for the slices that a merged search lacked, or has given it a new budget.
@@ -64,6 +65,7 @@ func newRecord(request Request) (*record, error) {
 	r := &record{Schema: results.Schema, Versions: results.BuildVersions(), Scenario: string(text), Settings: request.Settings}
 	if slice := request.Slice; !slice.IsZero() {
 		r.Slice, r.Command, r.Slices = slice, slice.Command(request.Command), []slicerecord.Record{{Slice: slice}}
+		r.Started = time.Now()
 		r.Workdir, _ = os.Getwd() // without one, paths are compared as they are
 	}
 	for _, y := range s.Systems {

@@ -12,6 +12,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
+	"nines/cmd/internal/runner"
 	"nines/cmd/internal/sliceset"
 	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/slicing"
@@ -99,6 +100,9 @@ func (s *session) openSlice(ctx context.Context) (err error) {
 	}
 	if err := s.checkSameSlice(earlier); err != nil {
 		return exit.BadInput(err)
+	}
+	if earlier.Slices[0].Complete {
+		return runner.FinishedSliceError(s.dir, s.Slice)
 	}
 	s.record = earlier
 	s.show.Line("continuing slice %s", s.Slice)

@@ -136,15 +136,28 @@ func (c *Request) divide() error {
 			c.Plans[i].Command = c.Command
 		}
 	}
-	if c.Out != "" && hasSlice(c.Out, c.Plans) {
+	if c.Out == "" {
+		return nil
+	}
+	switch begun, finished := sliceIn(c.Out, c.Plans); {
+	case finished:
+		return FinishedSliceError(c.Out, c.Slice)
+	case begun:
 		c.Resume = c.Out
 	}
 	return nil
 }
 
-// hasSlice reports whether an earlier command has begun the same slice of the same scenarios in dir. A CI job or a pod
-// that is started again cannot know that it has to resume.
-func hasSlice(dir string, plans []Plan) bool {
+// FinishedSliceError refuses to repeat a slice in the directory in which it has finished. Its old results must not
+// pass for new ones, because the system under test may have changed since.
+func FinishedSliceError(dir string, slice slicing.Slice) error {
+	return exit.BadInput(fmt.Errorf("slice %s has already finished in %s: give that directory to nines merge, or choose a new one to measure again", slice, dir))
+}
+
+// sliceIn reports whether an earlier command has begun the same slice of the same scenarios in dir, and whether it has
+// finished. A CI job that is started again cannot know that it has to resume.
+func sliceIn(dir string, plans []Plan) (begun, finished bool) {
+	finished = true
 	for _, p := range plans {
 		path := dir
 		if len(plans) > 1 {
@@ -153,13 +166,16 @@ func hasSlice(dir string, plans []Plan) bool {
 		run, unreadable := results.Open(path)
 		text, err := p.Scenario.YAML()
 		if unreadable != nil || err != nil {
-			return false
+			return false, false
 		}
-		if m := run.Manifest(); m.Slice != p.Share.Slice || m.Scenario != string(text) {
-			return false
+		m := run.Manifest()
+		if m.Slice != p.Share.Slice || m.Scenario != string(text) {
+			return false, false
 		}
+		_, missing, err := splitComplete(path, p.Share.Of(assembly.Plan(p.Scenario)))
+		finished = finished && m.Ended != nil && err == nil && len(missing) == 0
 	}
-	return true
+	return true, finished
 }
 
 // hasBegunGroup reports whether only some trials of a group are complete, so that the others need the same machine.

@@ -155,7 +155,7 @@ func readScorecard(ctx context.Context, dir string) (*scorecard.Card, error) {
 			return nil, err
 		}
 		for _, step := range r.Steps.ByName() {
-			trials += len(step.Trials)
+			trials += len(step.Trials) + len(step.Violations)
 		}
 	}
 	if !c.Slice.IsZero() {
@@ -176,13 +176,19 @@ func readSteps(ctx context.Context, dir string, s *scorecard.Steps) error {
 		if err != nil {
 			return exit.BadInput(err)
 		}
-		m := run.Manifest()
-		if m.Ended == nil || len(run.TrialDirs()) == 0 { // a part of the faults would give a verdict on too little
+		if len(run.TrialDirs()) == 0 {
 			continue
 		}
-		if step.Trials, err = resultdir.SummarizeAll(ctx, run.TrialDirs()); err != nil {
+		trials, err := resultdir.SummarizeAll(ctx, run.TrialDirs())
+		if err != nil {
 			return err
 		}
+		m := run.Manifest()
+		if m.Ended == nil {
+			step.Violations = slices.DeleteFunc(trials, func(t analysis.Summary) bool { return t.Verdict != analysis.VerdictIllegal })
+			continue
+		}
+		step.Trials = trials
 		step.Settings = map[string]string{}
 		for _, field := range resultdir.EffectiveSettings(&m)[step.Trials[0].Facts.System] {
 			step.Settings[field.Name] = field.Value

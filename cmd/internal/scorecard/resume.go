@@ -8,12 +8,13 @@ import (
 
 	"nines/analysis"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
 
-// remaining returns what the earlier attempts at a slice have left to do of its groups, and removes what cannot be continued.
+// remaining returns what the earlier attempts at a slice have left to do of its groups, and sets aside what cannot be continued.
 func (r *scoreRun) remaining(plans []systemPlan, groups []*group) (left []systemPlan, err error) {
 	plans = slices.Clone(plans)
 	for i, p := range plans {
@@ -32,7 +33,7 @@ func (r *scoreRun) remaining(plans []systemPlan, groups []*group) (left []system
 		}
 		for _, step := range steps {
 			if g.forSpeed || !runner.CanResume(dirOf(step), assembly.OutsideOf(g.pending[0].Scenario)...) {
-				if err := discard(dirOf(step)); err != nil {
+				if err := setAside(dirOf(step)); err != nil {
 					return nil, err
 				}
 			}
@@ -48,12 +49,23 @@ func hasEnded(stepDir string) bool {
 	return err == nil && run.Manifest().Ended != nil
 }
 
-// discard removes a step that will be run again, unless that could lose a violation. In virtual time, the same seeds are likely to show it again.
-func discard(stepDir string) error {
+// replacedDir is where the directory of a system keeps the steps that were run again.
+const replacedDir = "replaced"
+
+// setAside makes room for a step that will be run again, unless the scorecard could then lose a violation. In virtual
+// time, the same seeds are likely to show it again.
+func setAside(stepDir string) error {
 	inRealTime := func(s analysis.Summary) bool { return !s.Facts.Virtual }
 	if slices.ContainsFunc(violationsIn(stepDir), inRealTime) {
 		return exit.BadInput(fmt.Errorf("%s must be run again from its start, but has a consistency violation that might not recur: "+
 			"see nines report, and then move that directory elsewhere", stepDir))
 	}
-	return os.RemoveAll(stepDir)
+	if !resultdir.IsFile(filepath.Join(stepDir, results.ManifestFile)) { // it has no results
+		return os.RemoveAll(stepDir)
+	}
+	kept := filepath.Join(filepath.Dir(stepDir), replacedDir)
+	if err := os.MkdirAll(kept, 0o755); err != nil {
+		return err
+	}
+	return os.Rename(stepDir, resultdir.UnusedName(filepath.Join(kept, filepath.Base(stepDir))))
 }

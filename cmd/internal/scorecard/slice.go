@@ -34,18 +34,19 @@ func runSlice(ctx context.Context, t console.Terminal, o runner.Options, plans [
 		return err
 	}
 	defer lock.Close()
-	if !r.card.Slices[0].Complete {
-		r.card.Slices[0].Begin(results.ThisMachine(r.dir))
-		if err := r.writeCard(); err != nil {
-			return err
-		}
-		if plans, err = r.remaining(plans, groups); err != nil {
-			return err
-		}
-		r.measure(ctx, plans)
-		r.card.Slices[0].Complete = r.failed == nil && ctx.Err() == nil
-		r.failed = errors.Join(r.failed, r.writeCard())
+	if r.card.Slices[0].Complete {
+		return runner.FinishedSliceError(r.dir, c.Slice)
 	}
+	r.card.Slices[0].Begin(results.ThisMachine(r.dir))
+	if err := r.writeCard(); err != nil {
+		return err
+	}
+	if plans, err = r.remaining(plans, groups); err != nil {
+		return err
+	}
+	r.measure(ctx, plans)
+	r.card.Slices[0].Complete = r.failed == nil && ctx.Err() == nil
+	r.failed = errors.Join(r.failed, r.writeCard())
 	return r.conclude(ctx, t, o.Output)
 }
 

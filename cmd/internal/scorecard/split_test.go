@@ -129,8 +129,11 @@ func TestSliceContinuesItsSteps(t *testing.T) {
 	if got, want := stepNames(left), stepNames(plans)[1:]; !slices.Equal(got, want) {
 		t.Errorf("the steps %v remain, want %v", got, want)
 	}
-	if kept, _ := os.ReadDir(filepath.Join(r.dir, "raft")); fmt.Sprint(kept) != "[d faults/ d more-faults/]" {
+	if kept, _ := os.ReadDir(filepath.Join(r.dir, "raft")); fmt.Sprint(kept) != "[d faults/ d more-faults/ d replaced/]" {
 		t.Errorf("%v were kept, want only the steps with faults", kept)
+	}
+	if !hasEnded(filepath.Join(r.dir, "raft", replacedDir, scorecard.SearchStep)) {
+		t.Error("the results of the finished search are lost")
 	}
 	if !left[0].virtual() || left[1].virtual() {
 		t.Error("only the system that was stuck must go on in real time")

@@ -2,7 +2,7 @@
 // directory that they are merged into. It only reads the slices.
 //
 // The directory of a slice is recognized by the file that describes it, such as manifest.json. That file has the
-// top-level fields "slice" and "command".
+// top-level fields "slice", "command" and "started". A series has the last one in each of its runs.
 package sliceset
 
 import (
@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"nines/cmd/internal/exit"
 	"nines/internal/base/slicing"
@@ -40,6 +41,7 @@ type Input struct {
 	Kind    Kind          `json:"-"`
 	Slice   slicing.Slice `json:"slice"`
 	Command []string      `json:"command"` // the command that repeats the slice
+	Started time.Time     `json:"started"` // tells two attempts apart; continuing a slice does not change it
 }
 
 // maxDepth is how many levels below a given directory slices are looked for.
@@ -87,6 +89,9 @@ func search(dir string, depth int) (found []Input, err error) {
 	switch {
 	case err != nil:
 		return nil, err
+	case !in.Slice.IsZero() && in.Kind == Series:
+		in.Started, err = startOfSeries(dir)
+		return []Input{in}, err
 	case !in.Slice.IsZero():
 		return []Input{in}, nil
 	case in.Kind != "" || depth == 0:
@@ -120,4 +125,14 @@ func readInput(dir string) (Input, error) {
 		}
 	}
 	return Input{}, nil
+}
+
+// startOfSeries returns when the first run of a series was created.
+func startOfSeries(dir string) (time.Time, error) {
+	head, err := results.OpenSeries(dir)
+	if err != nil || len(head.Runs) == 0 {
+		return time.Time{}, err
+	}
+	first, err := readInput(filepath.Join(dir, results.TrialName(head.Runs[0])))
+	return first.Started, err
 }

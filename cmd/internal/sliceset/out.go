@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"nines/cmd/internal/exit"
@@ -21,9 +20,15 @@ import (
 const MarkerFile = "merge.json"
 
 type marker struct {
-	Schema int             `json:"schema"`
-	Of     string          `json:"of"` // the digest of what the slices have in common
-	Slices []slicing.Slice `json:"slices"`
+	Schema int       `json:"schema"`
+	Of     string    `json:"of"` // the digest of what the slices have in common
+	Slices []attempt `json:"slices"`
+}
+
+// An attempt is one execution of a slice, including its continuations.
+type attempt struct {
+	Slice   slicing.Slice `json:"slice"`
+	Started time.Time     `json:"started"`
 }
 
 // An Out is the locked directory that slices are merged into.
@@ -64,7 +69,7 @@ func (s *Set) OpenOut(ctx context.Context, dir string) (*Out, error) {
 func (s *Set) mark(dir string) error {
 	now := marker{Schema: results.Schema, Of: s.digest()}
 	for _, in := range s.Inputs {
-		now.Slices = append(now.Slices, in.Slice)
+		now.Slices = append(now.Slices, attempt{in.Slice, in.Started})
 	}
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -83,9 +88,12 @@ func (s *Set) mark(dir string) error {
 	case earlier.Of != now.Of:
 		return fmt.Errorf("%s holds the merged slices of another run: choose a new directory", dir)
 	}
-	for _, slice := range earlier.Slices {
-		if !slices.Contains(now.Slices, slice) {
-			return fmt.Errorf("%s holds slice %s, which would be lost: name all slices again, or choose a new directory", dir, slice)
+	for _, held := range earlier.Slices {
+		switch in := s.input(held.Slice); {
+		case in == nil:
+			return fmt.Errorf("%s holds slice %s, which would be lost: name all slices again, or choose a new directory", dir, held.Slice)
+		case !in.Started.Equal(held.Started):
+			return fmt.Errorf("%s holds slice %s from another attempt than %s, and its results would be lost: choose a new directory", dir, held.Slice, in.Dir)
 		}
 	}
 	return results.WriteJSON(path, now)

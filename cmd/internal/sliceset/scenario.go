@@ -9,9 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	yaml "go.yaml.in/yaml/v4"
-
 	"nines/bench/scenario"
+	"nines/internal/base/tree"
 )
 
 // ScenarioProperties returns what identifies the scenario of a slice that was started in workdir, which is empty if
@@ -27,7 +26,11 @@ func ScenarioProperties(s *scenario.Scenario, workdir string) (all []Property, e
 			continue
 		}
 		var system any // how YAML quotes a path depends on the path
-		if err := yaml.Load([]byte(set.Value), &system); err != nil {
+		root, err := tree.Parse(set.Path, []byte(set.Value))
+		if root != nil {
+			err = root.Decode(&system)
+		}
+		if err != nil {
 			return nil, fmt.Errorf("%s: %w", set.Path, err)
 		}
 		for _, p := range fieldsOf(set.Path, system) {
