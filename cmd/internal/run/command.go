@@ -169,6 +169,9 @@ func (c *Command) Plans(names []string) (plans []runner.Plan, err error) {
 		one.repeatForClaims()
 		from := overrides.Open(name, c.Outside)
 		from.Use.Checks = c.Checks.Requirements(len(names) > 1)
+		if c.Slice.IsZero() { // all slices must choose the same definition, whatever their machines have
+			from.Use.Checks = append(from.Use.Checks, runner.CheckInstalled)
+		}
 		s, err := one.effectiveFrom(from)
 		if err != nil {
 			return nil, err
