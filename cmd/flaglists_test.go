@@ -36,7 +36,7 @@ func TestNoFlagIsDroppedSilently(t *testing.T) {
 // traceTwice gives a flag the first two values that have its syntax.
 func traceTwice(t *testing.T, parser *kong.Kong, command *kong.Node, f *kong.Flag) ([]string, *kong.Context) {
 	t.Helper()
-	for _, values := range [][]string{{"11", "22"}, {"11s", "22s"}, {"a=11", "b=22"}} {
+	for _, values := range [][]string{{"11", "22"}, {"11s", "22s"}, {"a=11", "b=22"}, {"1/11", "1/22"}} {
 		k, err := kong.Trace(parser, append(strings.Fields(command.Path()), "--"+f.Name, values[0], "--"+f.Name, values[1]))
 		if err != nil || k.Error != nil {
 			continue

@@ -257,7 +257,7 @@ func TestPartOfARunDecidesNoComparison(t *testing.T) {
 	wantCode(t, exit.OK, "merge", in, "--out", whole)
 	wantCode(t, exit.Invalid, "merge", slice, "--out", partial)
 	const againstBaseline = "--threshold=throughput > baseline - 50%"
-	wantCode(t, exit.OK, "compare", whole, whole, againstBaseline)
+	wantCode(t, exit.OK, "compare", whole, whole+"/.", againstBaseline)
 	for _, part := range []string{slice, partial} {
 		for flag, want := range map[string]int{
 			"--threshold=median(throughput) > 5000": exit.Invalid,

@@ -73,8 +73,8 @@ claims:
       - outcome(omnipaxos) = recovered
 
   - claim: >-
-      EPaxos needs no failover when a node crashes, but writes to a contended key wait about an election timeout for that node's unfinished
-      commands. Across regions, its latency grows with the share of conflicting commands.
+      EPaxos needs no failover when a node crashes, but writes to a contended key wait about an election timeout for the commands that
+      the node had in flight. Across regions, its latency grows with the share of conflicting commands.
     parts:
       - statement: A crash needs no failover.
         scenario:

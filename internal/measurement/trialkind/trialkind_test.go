@@ -16,7 +16,8 @@ import (
 func affirmed(k Kind) (names []string) {
 	v := reflect.ValueOf(k)
 	for i := range v.NumMethod() {
-		if v.Method(i).Call(nil)[0].Bool() {
+		isAboutTrial := v.Method(i).Type().NumIn() == 0 // the others are about one sample
+		if isAboutTrial && v.Method(i).Call(nil)[0].Bool() {
 			names = append(names, v.Type().Method(i).Name)
 		}
 	}
