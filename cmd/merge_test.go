@@ -252,7 +252,9 @@ func TestMergeAcceptsOtherCheckouts(t *testing.T) {
 }
 
 func TestPartOfARunDecidesNoComparison(t *testing.T) {
-	in, whole, partial := runSlices(t, 2, shortRun()...), t.TempDir(), t.TempDir()
+	clitest.Slow(t)
+	command := append(shortRun(), "--set", "repeat=10") // each slice alone has enough trials for a comparison
+	in, whole, partial := runSlices(t, 2, command...), t.TempDir(), t.TempDir()
 	slice := filepath.Join(in, "1")
 	wantCode(t, exit.OK, "merge", in, "--out", whole)
 	wantCode(t, exit.Invalid, "merge", slice, "--out", partial)
