@@ -112,6 +112,9 @@ func TestScorecardGoesOnInRealTime(t *testing.T) {
 	var card scorecard.Card
 	err := results.ReadJSON(filepath.Join(dir, scorecard.File), "nines scorecard", &card)
 	if err != nil || !namesLock(card.Rows[0].Stuck) || !namesLock(out.String()) {
-		t.Errorf("want the lock in the output and in %+v (%v):\n%s", card.Rows, err, &out)
+		t.Fatalf("want the lock in the output and in %+v (%v):\n%s", card.Rows, err, &out)
+	}
+	if card.Rows[0].Plans(scorecard.HotKeyStep) {
+		t.Errorf("the steps %v need virtual time, and would count as missing", card.Rows[0].Planned)
 	}
 }

@@ -27,6 +27,9 @@ type System struct {
 	// because it gets no duplicates.
 	Deduplicates bool
 	About        string // one line for nines list
+	// Qualifiers are conditions that change the rank of the system, each in a few words, such as "no leases".
+	// A scorecard shows them beside the name.
+	Qualifiers []string
 
 	// Settings are the options that a scenario can set.
 	Settings []Setting

@@ -108,7 +108,7 @@ func checkResponsiveLayout(t *testing.T, b *browser) {
 		{"watch", timeline, text(render.RunPage(watch, ""))},
 		{"cells", heatMap, pageOf(t, "cells")},
 		{"crowd", heatMap, pageOf(t, "crowd")},
-		{"scorecard", heatMap, text(os.ReadFile(filepath.Join(dir, scorecard.PageFile)))},
+		{"scorecard", ".answer table", text(os.ReadFile(filepath.Join(dir, scorecard.PageFile)))},
 		{"search", chart, text(render.RunPage(search, ""))},
 		{"projection", chart, text(render.ProjectionPage(yearsOf(t, "campaign")))},
 		{"two runs", ".changes", comparisonPage(t)},

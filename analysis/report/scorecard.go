@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
@@ -31,20 +32,10 @@ func Scorecard(w io.Writer, dir string, c *scorecard.Card, v View) error {
 		fillRow(&c.Rows[i], &scores[i])
 	}
 	c.Comparisons = view.Comparisons(c)
-	s := section.ScorecardSummary(c, scores)
-	findings := section.ScorecardFindings(c, scores)
+	s := section.NewScorecard(c, scores)
 	charts := plot.Scorecard(scores)
 	command := (&results.Manifest{Command: c.Command}).CommandLine()
-
-	m := render.NewMarkdown("Scorecard")
-	m.Messages(findings...)
-	m.Parts(section.Part{Tables: s.Tables})
-	m.Messages(s.Warnings...)
-	m.Messages(s.Context...)
-	m.Messages(section.Message{Label: "Command", Text: command})
-	onPage := s
-	onPage.Headline, onPage.Conditions = findings, section.ScorecardConditions(scores)
-	page, err := render.ScorecardPage(onPage, charts, command)
+	page, err := render.ScorecardPage(s, charts, command)
 	if err != nil {
 		return fmt.Errorf("make the page of the scorecard: %w", err)
 	}
@@ -56,20 +47,43 @@ func Scorecard(w io.Writer, dir string, c *scorecard.Card, v View) error {
 	err = errors.Join(
 		results.WriteJSON(filepath.Join(dir, scorecard.File), c),
 		writeScorecardCSV(dir, c, scores),
-		writeMarkdown(filepath.Join(dir, scorecard.TablesFile), m),
+		writeMarkdown(filepath.Join(dir, scorecard.TablesFile), render.ScorecardMarkdown(s, command)),
 		write(filepath.Join(dir, scorecard.PageFile), page),
 		plot.WriteAll(charts, func(name string, data []byte) error { return write(filepath.Join(chartsDir, name), data) }),
 	)
 	if err != nil {
 		return err
 	}
-	s.Warnings = append(s.Warnings, findings...) // a terminal shows the end of its output
-	return v.print(w, s)
+	return v.printScorecard(w, s)
+}
+
+// scorecardLines is the height of two screens.
+const scorecardLines = 60
+
+// printScorecard prints the longest summary that fits, or else the shortest.
+func (v View) printScorecard(w io.Writer, s *section.Scorecard) error {
+	if v.Verbose {
+		return v.print(w, s.Whole())
+	}
+	summaries := s.Summaries()
+	chosen := summaries[0]
+	for _, longer := range summaries[1:] {
+		var text strings.Builder
+		if err := v.print(&text, longer); err != nil {
+			return err
+		}
+		if strings.Count(text.String(), "\n") > scorecardLines {
+			break
+		}
+		chosen = longer
+	}
+	return v.print(w, chosen)
 }
 
 func fillRow(r *scorecard.Row, s *view.Score) {
 	r.Origin = s.Origin
 	r.Changed = s.Changed
+	r.Qualifiers = s.Qualifiers
 	r.Transport = s.Transport()
 	r.Time = s.Time()
 	r.OwnFiles = s.Facts().Implementation.OwnFiles
@@ -84,6 +98,15 @@ func fillRow(r *scorecard.Row, s *view.Score) {
 	r.RegionP50 = storedValue(s.RegionP50)
 	r.AllNodesP99 = storedValue(s.AllNodesP99)
 	r.AllNodesGood = storedValue(s.AllNodesGood)
+	fillCosts(r, s)
+	fillContention(r, s.Contention)
+	r.OtherShards = storedValue(s.OtherShards)
+	r.RedundancyAfterRestart = storedValue(s.RedundancyAfterRestart)
+	r.RedundancyAfterPartition = storedValue(s.RedundancyAfterPartition)
+	r.Sizes = nil
+	for _, size := range s.Sizes {
+		r.Sizes = append(r.Sizes, scorecard.Size{Nodes: size.Nodes, Capacity: storedValue(size.Capacity), Busiest: storedValue(size.Busiest)})
+	}
 	r.Faults = storedFaults(s)
 	r.Crash = storedValue(s.Crash)
 	r.Partition = storedValue(s.Partition)
@@ -100,6 +123,26 @@ func fillRow(r *scorecard.Row, s *view.Score) {
 	r.Verdict = s.Verdict
 	r.Expected = s.ViolationExpected()
 	r.Incomplete = s.Incomplete()
+}
+
+func fillCosts(r *scorecard.Row, s *view.Score) {
+	r.IdleMessages = storedValue(s.MessageCost.Idle)
+	r.IdleSyncs = storedValue(s.SyncCost.Idle)
+	r.WriteMessages = storedValue(s.MessageCost.Write)
+	r.WriteSyncs = storedValue(s.SyncCost.Write)
+	r.ReadMessages = storedValue(s.MessageCost.Read)
+	r.ReadSyncs = storedValue(s.SyncCost.Read)
+	r.ReadP50 = storedValue(s.ReadP50)
+	r.RegionReadP50 = storedValue(s.RegionReadP50)
+}
+
+func fillContention(r *scorecard.Row, c view.ScoreContention) {
+	r.HotKeyP50 = storedValue(c.P50)
+	r.HotKeyP99 = storedValue(c.P99)
+	r.HotKeyCrash = storedValue(c.Crash)
+	r.HotKeyFollowerCrash = storedValue(c.FollowerCrash)
+	r.HotKeyCommits = storedValue(c.HotKey)
+	r.FewAccountsCommits = storedValue(c.FewAccounts)
 }
 
 func storedYear(e project.Expectation) scorecard.Value {

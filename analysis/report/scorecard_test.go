@@ -93,7 +93,13 @@ func withViolation(r scorecard.Row, fault string) scorecard.Row {
 	return r
 }
 
+// writeScorecard returns all tables and conditions as the summary.
 func writeScorecard(t *testing.T, rows ...scorecard.Row) (c *scorecard.Card, dir, summary string) {
+	t.Helper()
+	return writeScorecardFor(t, View{Verbose: true}, rows...)
+}
+
+func writeScorecardFor(t *testing.T, v View, rows ...scorecard.Row) (c *scorecard.Card, dir, summary string) {
 	t.Helper()
 	c = &scorecard.Card{
 		Command: []string{"nines", "scorecard"}, Rows: rows,
@@ -101,7 +107,7 @@ func writeScorecard(t *testing.T, rows ...scorecard.Row) (c *scorecard.Card, dir
 	}
 	dir = t.ArtifactDir()
 	var out bytes.Buffer
-	if err := Scorecard(&out, dir, c, View{}); err != nil {
+	if err := Scorecard(&out, dir, c, v); err != nil {
 		t.Fatal(err)
 	}
 	for line := range strings.Lines(out.String()) {
@@ -300,12 +306,12 @@ func TestScorecardSaysWhatANameMeans(t *testing.T) {
 	mustSay(t, csv.String(), ",async=false")
 }
 
-func TestScorecardEndsWithItsDifferences(t *testing.T) {
+func TestScorecardStatesItsDifferences(t *testing.T) {
 	for want, rows := range map[string][]scorecard.Row{
-		`under 2 of 2 faults\. Under "[^"]+", it is 3\.\d+ s for slow, against 1\.\d+ s for one and twin\.$`: {
+		`under 2 of 2 faults\. Under "[^"]+", it is 3\.\d+ s for slow, against 1\.\d+ s for one and twin\.`: {
 			scoredRow("one", 1000, 1), scoredRow("slow", 1000, 3), scoredRow("twin", 1000, 1),
 		},
-		`No difference in downtime is significant .* --set\.$`: {scoredRow("one", 1000, 1), scoredRow("twin", 1000, 1)},
+		`No difference in downtime is significant .* --set\.`: {scoredRow("one", 1000, 1), scoredRow("twin", 1000, 1)},
 	} {
 		_, _, summary := writeScorecard(t, rows...)
 		if !regexp.MustCompile(want).MatchString(strings.Join(strings.Fields(summary), " ")) {

@@ -20,6 +20,7 @@ func writeScorecardCSV(dir string, c *scorecard.Card, scores []view.Score) (err 
 		scorecard.SystemsCSV: systemLines(c.Rows),
 		scorecard.FaultsCSV:  faultLines(scores),
 		scorecard.RoundsCSV:  roundLines(c),
+		scorecard.SizesCSV:   sizeLines(c.Rows),
 	} {
 		err = errors.Join(err, results.WriteFile(filepath.Join(dir, name), func(w io.Writer) error { return table.Write(w, lines) }))
 	}
@@ -88,6 +89,42 @@ func systemRow(s *scorecard.Row) (r csvRow) {
 	r.add("transport", s.Transport)
 	r.add("time", s.Time)
 	r.add("own_files", strconv.FormatBool(s.OwnFiles))
+	r.add("qualifiers", strings.Join(s.Qualifiers, ";"))
+	r.addValue("idle_messages_per_s", s.IdleMessages)
+	r.addValue("idle_fsyncs_per_s", s.IdleSyncs)
+	r.addValue("messages_per_further_write", s.WriteMessages)
+	r.addValue("fsyncs_per_further_write", s.WriteSyncs)
+	r.addValue("messages_per_further_read", s.ReadMessages)
+	r.addValue("fsyncs_per_further_read", s.ReadSyncs)
+	r.addValue("low_rate_read_p50_ms", s.ReadP50)
+	r.addValue("three_regions_read_p50_ms", s.RegionReadP50)
+	r.addValue("hot_key_p50_ms", s.HotKeyP50)
+	r.addValue("hot_key_p99_ms", s.HotKeyP99)
+	r.addValue("hot_key_crash_write_downtime_ms", s.HotKeyCrash)
+	r.addValue("hot_key_follower_crash_write_downtime_ms", s.HotKeyFollowerCrash)
+	r.addValue("hot_key_commits_ops_s", s.HotKeyCommits)
+	r.addValue("few_accounts_commits_ops_s", s.FewAccountsCommits)
+	r.addValue("crash_other_shards_write_downtime_ms", s.OtherShards)
+	r.addValue("restart_to_full_redundancy_ms", s.RedundancyAfterRestart)
+	r.addValue("reconnection_to_full_redundancy_ms", s.RedundancyAfterPartition)
+	return r
+}
+
+func sizeLines(rows []scorecard.Row) [][]string {
+	lines := [][]string{sizeRow("", scorecard.Size{}).names}
+	for i := range rows {
+		for _, size := range rows[i].Sizes {
+			lines = append(lines, sizeRow(rows[i].System, size).cells)
+		}
+	}
+	return lines
+}
+
+func sizeRow(system string, s scorecard.Size) (r csvRow) {
+	r.add("system", system)
+	r.add("nodes", strconv.Itoa(s.Nodes))
+	r.addValue("capacity_ops_s", s.Capacity)
+	r.addValue("busiest_node_utilization", s.Busiest)
 	return r
 }
 

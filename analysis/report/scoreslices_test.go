@@ -31,7 +31,7 @@ func summaryOfMerged(t *testing.T, machines []results.Machine, rows ...scorecard
 		present = append(present, slicerecord.Record{Slice: slicing.Slice{Index: i + 1, Count: 3}, Complete: true, Machines: []results.Machine{m}})
 	}
 	var out bytes.Buffer
-	if err := Scorecard(&out, t.ArtifactDir(), &scorecard.Card{Rows: rows, Slices: slicerecord.All(3, present)}, View{}); err != nil {
+	if err := Scorecard(&out, t.ArtifactDir(), &scorecard.Card{Rows: rows, Slices: slicerecord.All(3, present)}, View{Verbose: true}); err != nil {
 		t.Fatal(err)
 	}
 	return strings.Join(strings.Fields(out.String()), " ")

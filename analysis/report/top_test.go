@@ -10,6 +10,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/internal/base/recordvalues"
+	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
 
@@ -121,7 +122,7 @@ func TestScorecardConditionsNameTheHostOfAServer(t *testing.T) {
 		f.Host, f.RoundTrip, f.Scenario = "sandbox", 0, &recordvalues.Scenario{DiskKind: "files", Changed: changed}
 		var score view.Score
 		score.Steps.Faults.Trials = trials
-		if got := section.ScorecardConditions([]view.Score{score}); len(got) != 1 || got[0].Text != "host=sandbox." {
+		if got := section.NewScorecard(new(scorecard.Card), []view.Score{score}).BriefConditions; len(got) != 1 || got[0].Text != "host=sandbox." {
 			t.Errorf("%v: got %+v", changed, got)
 		}
 	}

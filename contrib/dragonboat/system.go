@@ -23,6 +23,7 @@ func System() system.System {
 	return system.System{
 		Name:         "dragonboat",
 		About:        "The dragonboat Raft library (github.com/lni/dragonboat/v4)",
+		Qualifiers:   []string{"unreleased", "on Pebble"}, // v4 has no release, and its other log store makes fewer fsyncs
 		Deduplicates: true,
 		Guarantees:   system.Guarantees{Acknowledged: "a majority has it on disk"},
 		Elections:    system.Elections{Ratio: 2, Check: checkTiming},

@@ -115,11 +115,11 @@ func Basis(t *view.FaultTable) string {
 
 // Legend explains the symbols that only this table has, if they occur, and states its accuracy.
 func Legend(t *view.FaultTable) []string {
-	return slices.Concat(markNotes(t), Caveats(t), letterNotes(t), Precision(t), Origins(t))
+	return slices.Concat(markNotes(t), Caveats(t), LetterNotes(t), Precision(t), Origins(t))
 }
 
 // SymbolNotes returns the part of the [Legend] that explains [Marks] and [Letters], which a heat map does not have.
-func SymbolNotes(t *view.FaultTable) []string { return append(markNotes(t), letterNotes(t)...) }
+func SymbolNotes(t *view.FaultTable) []string { return append(markNotes(t), LetterNotes(t)...) }
 
 // Precision says which differences the table can show.
 func Precision(t *view.FaultTable) []string { return append(significance(t), accuracy(t)...) }
@@ -185,7 +185,8 @@ func Origins(t *view.FaultTable) (notes []string) {
 	return notes
 }
 
-func letterNotes(t *view.FaultTable) []string {
+// LetterNotes explains [Letters], if the table has any.
+func LetterNotes(t *view.FaultTable) []string {
 	if !t.Differs() {
 		return nil
 	}

@@ -128,8 +128,8 @@ func disksOf(run *view.Run, shared sharedConditions) string {
 	return "simulated fsync " + duration(*sync)
 }
 
-// ScorecardConditions states in one line the conditions of a scorecard's trials with faults.
-func ScorecardConditions(scores []view.Score) []Message {
+// briefScoreConditions states in one line the conditions of a scorecard's trials with faults.
+func briefScoreConditions(scores []view.Score) []Message {
 	stated := perSystem(scores, func(s *scorecard.Steps) string { return stepConditions(s.Faults) })
 	return labelled("Conditions under faults", stated)
 }

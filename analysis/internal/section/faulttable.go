@@ -50,6 +50,23 @@ func FaultTable(from *view.FaultTable, page func(*analysis.Summary) string) Tabl
 	return t
 }
 
+// withoutLetters returns a [FaultTable] that does not show its ranking, nor the notes that a reader can do without.
+func withoutLetters(t Table) Table {
+	from := t.Rows[0][1].Heat.Table
+	omitted := slices.Concat(faultgrid.LetterNotes(from), faultgrid.Origins(from))
+	t.Notes = slices.DeleteFunc(slices.Clone(t.Notes), func(n string) bool { return slices.Contains(omitted, n) })
+	t.Rows = slices.Clone(t.Rows)
+	for r := range t.Rows {
+		t.Rows[r] = slices.Clone(t.Rows[r])
+		for i, c := range t.Rows[r][1:] {
+			unranked := *c.Heat
+			unranked.Groups = nil
+			t.Rows[r][1+i].Heat = &unranked
+		}
+	}
+	return t
+}
+
 // faultTable is the table of faults by systems, if the run has several of both.
 func faultTable(r *Report) Table {
 	if !r.Run.ComparesFaults() {

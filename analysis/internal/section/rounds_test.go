@@ -33,7 +33,7 @@ func TestTieAtPeakIsExplained(t *testing.T) {
 }
 
 func TestFastestSystemsOmitOneThatLosesToThem(t *testing.T) {
-	if got := fastestSystems(tiedAtPeak()); !slices.Equal(got, []string{"a", "c"}) {
+	if got := fastestSystems(tiedAtPeak().Systems); !slices.Equal(got, []string{"a", "c"}) {
 		t.Errorf("the fastest systems are %v", got)
 	}
 }

@@ -13,30 +13,92 @@ import (
 	"nines/internal/measurement/checkname"
 )
 
-// ScorecardSummary is a scorecard: the tables of each kind of protocol, the conditions, and the caveats.
-func ScorecardSummary(c *scorecard.Card, scores []view.Score) Summary {
-	s := Summary{Context: scoreConditions(c, scores)}
+// A Scorecard is the content of a scorecard, in the order in which it is read.
+type Scorecard struct {
+	Failures  []Message // missing slices, and violations that were not expected
+	Choices   []Table   // empty if no systems differ
+	Overviews []Table
+	Verdicts  []Message // those that are no failures
+	Warnings  []Message
+
+	Findings []Message // about Faults
+	Faults   []Table
+	Details  []Table
+
+	BriefConditions, Conditions []Message
+}
+
+// NewScorecard lays out the scores of c.
+func NewScorecard(c *scorecard.Card, scores []view.Score) *Scorecard {
+	s := &Scorecard{
+		Failures:        missingSlices(c),
+		Choices:         choices(c, scores),
+		Verdicts:        passedSystems(scores),
+		Findings:        faultFindings(scores),
+		BriefConditions: briefScoreConditions(scores),
+		Conditions:      scoreConditions(c, scores),
+	}
 	for _, commit := range []bool{false, true} {
-		if kind := scoresOfKind(scores, commit); len(kind.scores) > 0 {
-			s.Tables = slices.Concat(s.Tables, kind.faults(), nonEmpty(kind.year(), kind.cost(), kind.speed()), kind.titled(kind.rounds(c)))
+		if k := scoresOfKind(scores, commit); len(k.scores) > 0 {
+			s.Overviews = append(s.Overviews, nonEmpty(k.overview())...)
+			s.Faults = append(s.Faults, k.faults()...)
+			s.Details = slices.Concat(s.Details,
+				nonEmpty(k.year(), k.redundancy(), k.contention(), k.latency(), k.cost(), k.sizes(), k.speed()), k.titled(k.rounds(c)))
 		}
 	}
-	s.Tables = append(s.Tables, nonEmpty(scoredSystems(scores))...)
+	s.Details = append(s.Details, nonEmpty(scoredSystems(scores))...)
 	for i := range scores {
+		switch score := &scores[i]; {
+		case score.ViolationExpected():
+			s.Verdicts = append(s.Verdicts, scoreViolation(score))
+		case len(score.Violations) > 0:
+			s.Failures = append(s.Failures, scoreViolation(score))
+		}
 		s.Warnings = append(s.Warnings, scoreWarnings(&scores[i])...)
 	}
-	s.Warnings = append(s.Warnings, slices.Concat(comparability(scores), unequalMachines(c))...)
+	s.Warnings = slices.Concat(s.Warnings, comparability(scores), unequalMachines(c))
 	return s
 }
 
-// scoreWarnings explains a system's verdict, and its values that are missing or marked.
+// Whole returns everything as a summary.
+func (s *Scorecard) Whole() Summary {
+	return Summary{
+		Headline: s.Failures,
+		Tables:   slices.Concat(joinedChoices(s.Choices), s.Overviews, s.Faults, s.Details),
+		Context:  slices.Concat(s.Conditions, s.Findings),
+		Warnings: slices.Concat(s.Verdicts, s.Warnings),
+	}
+}
+
+// Summaries returns ever longer summaries, of which a terminal shows the last that fits. None has the letters of a ranking.
+func (s *Scorecard) Summaries() []Summary {
+	next := Summary{
+		Headline:   s.Failures,
+		Tables:     slices.Concat(joinedChoices(s.Choices), s.Overviews),
+		Conditions: s.BriefConditions,
+		Warnings:   slices.Concat(s.Verdicts, s.Warnings),
+	}
+	if len(s.Choices) == 0 { // they say that nothing differs
+		next.Context = s.Findings
+	}
+	all := []Summary{next}
+	next.Tables = slices.Clone(next.Tables)
+	for _, t := range s.Faults {
+		next.Tables = append(next.Tables, withoutLetters(t))
+	}
+	all = append(all, next)
+	for _, t := range s.Details {
+		next.Tables = slices.Concat(next.Tables, []Table{t})
+		all = append(all, next)
+	}
+	return all
+}
+
+// scoreWarnings explains what a system has lost, and its values that are missing or marked.
 func scoreWarnings(s *view.Score) (all []Message) {
 	warn := func(step, what string) {
 		all = append(all, Message{Severity: view.Warning, Label: "Warning",
 			Text: fmt.Sprintf("%s. See %s.", what, path.Join(s.Name, step))})
-	}
-	if len(s.Violations) > 0 {
-		all = append(all, scoreViolation(s))
 	}
 	if s.Stuck != "" {
 		all = append(all, Message{Label: "Real time", Text: fmt.Sprintf("%s was measured in real time, because %s. See %s.",
@@ -49,7 +111,7 @@ func scoreWarnings(s *view.Score) (all []Message) {
 		}
 		all = append(all, m)
 	}
-	faults := view.Of(slices.Concat(s.Steps.Faults.Trials, s.Steps.MoreFaults.Trials))
+	faults := view.Of(slices.Concat(s.Steps.Faults.Trials, s.Steps.MoreFaults.Trials, s.Steps.Throttle.Trials, s.Steps.HotKeyFaults.Trials))
 	if len(faults.Trials) > 0 && len(s.Violations) == 0 { // a system can pass and still lose what it does not guarantee
 		named := view.NewSystem(s.Name, faults.Trials)
 		all = slices.Concat(all, dataLoss(named), observations(named))
@@ -62,12 +124,15 @@ func scoreWarnings(s *view.Score) (all []Message) {
 	steps := s.Steps.ByName()
 	for _, name := range slices.Sorted(maps.Keys(steps)) {
 		inconclusive := slices.ContainsFunc(steps[name].Trials, func(t analysis.Summary) bool { return t.Verdict == analysis.VerdictUnknown })
-		if inconclusive && name != scorecard.SearchStep {
+		if inconclusive && !scorecard.Overloads(name) {
 			warn(name, "A consistency check of "+s.Name+" was inconclusive")
 		}
 	}
 	if len(s.Steps.Search.Trials) > 0 && (!s.Throughput.Present() || s.Throughput.Censored) {
 		warn(scorecard.SearchStep, fmt.Sprintf("The knee of %s is %s", s.Name, s.Steps.Found.Knee))
+		if last := &all[len(all)-1]; s.Throughput.Present() { // its table marks it as a lower bound
+			last.Text, last.Detail = "", last.Text
+		}
 	}
 	if len(s.Steps.Faults.Trials) > 0 && s.Steps.Year == nil {
 		warn(scorecard.FaultStep, "No fault injection of "+s.Name+" is usable for a projection")
@@ -83,6 +148,15 @@ func scoreWarnings(s *view.Score) (all []Message) {
 	}
 	invalid(scorecard.RegionStep, "latency", s.RegionP50)
 	invalid(scorecard.ProposerStep, "latency", s.AllNodesP99, s.AllNodesGood)
+	invalid(scorecard.ReadStep, "latency", s.ReadP50)
+	invalid(scorecard.RegionReadStep, "latency", s.RegionReadP50)
+	invalid(scorecard.HotKeyStep, "result", s.Contention.P50, s.Contention.P99, s.Contention.HotKey)
+	invalid(scorecard.HotKeyFaultsStep, "downtime", s.Contention.Crash, s.Contention.FollowerCrash)
+	invalid(scorecard.FewAccountsStep, "throughput", s.Contention.FewAccounts)
+	for _, size := range s.Sizes {
+		invalid(scorecard.CapacityStep, "capacity on "+humanize.Count(size.Nodes, "node"), size.Capacity)
+		invalid(scorecard.NodeLoadStep, "utilization on "+humanize.Count(size.Nodes, "node"), size.Busiest)
+	}
 	invalid("", "downtime", append(s.Outages(), s.Crash, s.Partition)...)
 	return all
 }
@@ -116,8 +190,9 @@ func scoreViolation(s *view.Score) Message {
 	}
 	m.Text += "."
 	if s.ViolationExpected() {
+		m.Severity = view.Warning
 		m.Label = "Expected violation"
-		m.Text += " Its protocol is not safe in a network partition."
+		m.Detail = "Its protocol is not safe in a network partition."
 	}
 	return m
 }
@@ -150,13 +225,11 @@ func comparability(scores []view.Score) (all []Message) {
 	}
 	switch {
 	case len(simulated) == 0:
-	case len(simulated) == measured && !scores[0].Timed:
-		note("All trials ran in virtual time, in which %s.", cpuTimeOf(virtual))
-	case len(simulated) == measured:
-		note("Throughput and latency at half load were measured in real time, and the rest in virtual time, in which %s.", cpuTimeOf(virtual))
-	default:
+	case len(simulated) < measured:
 		note("The faults of %s ran in virtual time, in which %s, and the others in real time.",
 			humanize.All(simulated), cpuTimeOf(virtual))
+	case scores[0].Timed:
+		all = append(all, Message{Label: "Note", Detail: "Only the searches and the latency at half load were measured in real time."})
 	}
 	return all
 }

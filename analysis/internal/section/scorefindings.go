@@ -9,26 +9,17 @@ import (
 	"nines/analysis/internal/faultgrid"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/comparison/rounds"
 	"nines/internal/comparison/scorecard"
 )
 
-// ScorecardFindings says in a few sentences which significant differences a scorecard found, with one message for each
-// class of systems. A class of one system has none. If slices are missing, the first message says so.
-func ScorecardFindings(c *scorecard.Card, scores []view.Score) []Message {
-	all := missingSlices(c)
+// faultFindings says in a few sentences which significant differences each table of faults has. A class of one system has
+// no message.
+func faultFindings(scores []view.Score) (all []Message) {
 	for _, commit := range []bool{false, true} {
 		for _, t := range view.FaultTables(scoresOfKind(scores, commit).scores) {
-			if len(t.Columns) < 2 {
-				continue
+			if len(t.Columns) > 1 {
+				all = append(all, Message{Label: t.Class.String(), Text: strings.Join(downtimeFindings(t.FaultTable), " ")})
 			}
-			sentences := downtimeFindings(t.FaultTable)
-			for _, speed := range c.Comparisons {
-				if slices.ContainsFunc(t.Columns, func(col view.FaultColumn) bool { return col.Name == speed.Reference }) {
-					sentences = append(sentences, throughputFindings(speed)...)
-				}
-			}
-			all = append(all, Message{Label: t.Class.String(), Text: strings.Join(sentences, " ")})
 		}
 	}
 	return all
@@ -101,38 +92,4 @@ func outagesOf(t *view.FaultTable, row int, columns []int) string {
 	}
 	span := slices.Compact([]string{seconds[0], seconds[len(seconds)-1]})
 	return strings.Join(span, " to ") + " s for " + humanize.All(names)
-}
-
-// fastestSystems returns the ranked systems that no other beats, and those that tie with all of them.
-func fastestSystems(c *rounds.Comparison) (fastest []string) {
-	var unbeaten []string
-	for _, y := range c.Systems {
-		beatsOne := slices.ContainsFunc(c.Systems, func(o rounds.System) bool { return slices.Contains(o.SlowerThan, y.Name) })
-		ranked := beatsOne || len(y.TiesWith) > 0
-		if ranked && len(y.SlowerThan) == 0 {
-			unbeaten = append(unbeaten, y.Name)
-		}
-	}
-	for _, y := range c.Systems {
-		noTie := func(name string) bool { return !slices.Contains(y.TiesWith, name) }
-		tiesWithAll := len(unbeaten) > 0 && !slices.ContainsFunc(unbeaten, noTie)
-		if tiesWithAll || slices.Contains(unbeaten, y.Name) {
-			fastest = append(fastest, y.Name)
-		}
-	}
-	return fastest
-}
-
-func throughputFindings(c *rounds.Comparison) []string {
-	fastest := fastestSystems(c)
-	differs := slices.ContainsFunc(c.Systems, func(y rounds.System) bool { return len(y.SlowerThan) > 0 })
-	switch {
-	case len(fastest) == 0:
-		return nil
-	case !differs:
-		return []string{"No difference in throughput is significant."}
-	case len(fastest) == 1:
-		return []string{"The highest throughput is reached by " + fastest[0] + "."}
-	}
-	return []string{"The highest throughput is a tie between " + humanize.All(fastest) + "."}
 }

@@ -46,6 +46,11 @@ func (k scoreKind) faults() (all []Table) {
 		if names := leaderless(from); names != nil {
 			t.note("In " + humanize.All(names) + ", no node leads, so both leader and follower mean a random node.")
 		}
+		for trial, dir := range from.Dirs {
+			if dir.Step == scorecard.ThrottleStep {
+				t.note(fmt.Sprintf("Under the CPU limit, the load is %s requests/s, and CPU time is modeled.", humanize.Three(trial.Facts.Rate)))
+			}
+		}
 		all = append(all, t)
 	}
 	return nonEmpty(all...)
@@ -66,7 +71,8 @@ func (k scoreKind) year() Table {
 		nameColumn("system"), numberColumn(expectedYearHeading), numberColumn("nines"))
 	t.Inline = true
 	if k.commit {
-		t.Columns = append(t.Columns, numberColumn("in doubt"))
+		t.Columns = append(t.Columns, numberColumn("other shards"), numberColumn("in doubt"))
+		t.note("Other shards: the write downtime of the second worst shard when a leader crashes. The year counts only the worst.")
 		t.note("In doubt: how long locks are held if the coordinator is killed after the votes.")
 	}
 	t.Columns = append(t.Columns, nameColumn("verdict"))
@@ -77,14 +83,12 @@ func (k scoreKind) year() Table {
 			row = []Cell{text(s.Title()), expectedYearCell(p), expectedNinesCell(p)}
 		}
 		if k.commit {
-			row = append(row, value(s.InDoubt))
+			row = append(row, value(s.OtherShards), value(s.InDoubt))
 		}
 		t.add(append(row, verdictCell(s.Verdict))...)
-		if level := weakIsolationOf(s); k.commit && level != "" {
-			t.note(s.Name + " guarantees only " + levelName(level) + ", and its verdict is for that level.")
-		}
+		t.noteIsolation(s)
 	}
-	t.note("The year has only the faults that have a rate in " + scorecard.RatesFile + ".")
+	t.note("The year has only the faults that have a rate in " + scorecard.RatesFile + ", under a load with hardly any conflicts.")
 	t.Notes = slices.Concat(t.Notes, k.yearDifferences(), expectedYearNotes(projectionsOf(k.scores)))
 	return t
 }
@@ -126,39 +130,22 @@ func projectionsOf(scores []view.Score) (all []*project.Projection) {
 	return all
 }
 
-// cost has what was measured at rates that all systems share.
-func (k scoreKind) cost() Table {
-	t := newTable("Cost and latency per "+k.operation, 1, nameColumn("system"), numberColumn("messages"), numberColumn("fsyncs"),
-		numberColumn("p50"), numberColumn("p50 in 3 regions"), numberColumn("all nodes: p99"), numberColumn("all nodes: good"))
-	t.Inline = true
-	for i := range k.scores {
-		s := &k.scores[i]
-		t.add(text(s.Title()), value(s.Messages), value(s.Syncs), value(s.LowRateP50), value(s.RegionP50), value(s.AllNodesP99), value(s.AllNodesGood))
-		t.noteOverload(s.LowRateP50, s.RegionP50, s.AllNodesP99)
-		if s.CostAtHalfLoad {
-			t.note("Measured at half the max throughput, where batching lowers the cost.")
-		}
-		if trials := s.Steps.Cost.Trials; len(trials) > 0 {
-			t.note(fmt.Sprintf("At %s %ss/s. Messages and fsyncs are summed over the nodes, with heartbeats.", humanize.Three(trials[0].Facts.Rate), k.operation))
-		}
-		if len(s.Steps.Regions.Trials) > 0 {
-			t.define("3 regions: the same rate, from clients in every region.")
-			if view.PlacementOf(&s.Steps.Regions.Trials[0]).Spread {
-				t.note("The leaders of replicated shards are spread over the regions, as unreplicated shards are.")
-			}
-		}
-		if trials := s.Steps.Proposers.Trials; len(trials) > 0 {
-			f := &trials[0].Facts
-			t.note(fmt.Sprintf("All nodes: %s writes/s spread over all nodes, which compete if there is no leader. Good: succeeded within %s.",
-				humanize.Three(f.Rate), duration(f.Deadline)))
-		}
+// redundancy has the time that a follower needs to catch up.
+func (k scoreKind) redundancy() Table {
+	catchUp := func(v view.Value) view.Value {
+		v.Resolution = 0 // the renderer would state it as that of outages
+		return v
 	}
-	return t.pruned()
+	t := k.table("Time to full redundancy for "+k.operation+"s",
+		scoreColumn{"after a follower restarts", func(s *view.Score) view.Value { return catchUp(s.RedundancyAfterRestart) }},
+		scoreColumn{"after its isolation ends", func(s *view.Score) view.Value { return catchUp(s.RedundancyAfterPartition) }})
+	t.note("Medians of the time from the healing until the follower had caught up, at the low load of the table of faults.")
+	return t
 }
 
-func (t *Table) noteOverload(latencies ...view.Value) {
-	if slices.ContainsFunc(latencies, func(v view.Value) bool { return v.Missing == metric.Overloaded }) {
-		t.note("Overloaded: the backlog kept growing, so a latency would depend on the length of the trial.")
+func (t *Table) noteOverload() {
+	if slices.ContainsFunc(values([]Table{*t}), func(v view.Value) bool { return v.Missing == metric.Overloaded }) {
+		t.note("Overloaded: the system did not sustain the load, so a value would depend on the length of the trial.")
 	}
 }
 
@@ -169,9 +156,9 @@ func (k scoreKind) speed() Table {
 	for i := range k.scores {
 		if s := &k.scores[i]; s.Timed {
 			t.add(text(s.Title()), Cell{Value: &s.Throughput, Bounds: true}, value(s.P50), value(s.P99))
-			t.noteOverload(s.P50)
 		}
 	}
+	t.noteOverload()
 	return t
 }
 

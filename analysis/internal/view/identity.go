@@ -81,6 +81,7 @@ func identify(scores []Score) {
 		if scores[i].Name == f.Adapter && f.Host == "inproc" {
 			scores[i].Qualifiers = qualifiers(f, libraries)
 		}
+		scores[i].Qualifiers = append(scores[i].Qualifiers, f.Implementation.Qualifiers...)
 		if f.Implementation.OwnFiles {
 			scores[i].Qualifiers = append(scores[i].Qualifiers, "own files")
 		}

@@ -10,6 +10,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/saturation"
 	"nines/internal/comparison/scorecard"
+	"nines/internal/measurement/shard"
 )
 
 // A Score is a system's row of a scorecard.
@@ -34,6 +35,14 @@ type Score struct {
 	Verdict                   analysis.Verdict
 	Violations                []*analysis.Summary
 
+	MessageCost, SyncCost  ScoreCost
+	ReadP50, RegionReadP50 Value
+	Contention             ScoreContention
+	Sizes                  []ScoreSize
+	OtherShards            Value // the write downtime of the second worst shard, after a leader's crash
+	// The time from the healing of a follower's fault until the cluster has all its replicas.
+	RedundancyAfterRestart, RedundancyAfterPartition Value
+
 	skipped bool // see [skippedSteps]
 }
 
@@ -47,22 +56,25 @@ func Scores(c *scorecard.Card) (all []Score) {
 	return all
 }
 
-func scoreOf(r *scorecard.Row) Score {
-	in := func(step string, id metric.ID) Value {
-		if !r.Plans(step) {
-			return Absent(metric.NotApplicable)
-		}
-		s := systemOf(r.Steps.ByName()[step].Trials)
-		isLatency := id.Metric().Unit == metric.Milliseconds
-		if isLatency && s.overloaded() {
-			return Absent(metric.Overloaded)
-		}
-		freeFsyncs := len(s.Trials) > 0 && s.Facts().Virtual && s.Facts().Implementation.OwnFiles
-		if isLatency && freeFsyncs { // it would beat every system that waits for its disk
-			return Absent(metric.NotApplicable)
-		}
-		return s.scored(id)
+// stepValue returns a metric of a step without faults.
+func stepValue(r *scorecard.Row, step string, id metric.ID) Value {
+	if !r.Plans(step) {
+		return Absent(metric.NotApplicable)
 	}
+	s := systemOf(r.Steps.ByName()[step].Trials)
+	isLatency := id.Metric().Unit == metric.Milliseconds
+	if isLatency && s.overloaded() {
+		return Absent(metric.Overloaded)
+	}
+	freeFsyncs := len(s.Trials) > 0 && s.Facts().Virtual && s.Facts().Implementation.OwnFiles
+	if isLatency && freeFsyncs { // it would beat every system that waits for its disk
+		return Absent(metric.NotApplicable)
+	}
+	return s.scored(id)
+}
+
+func scoreOf(r *scorecard.Row) Score {
+	in := func(step string, id metric.ID) Value { return stepValue(r, step, id) }
 	cost := scorecard.CostStep
 	if r.Planned == nil {
 		cost = scorecard.LoadStep
@@ -90,6 +102,20 @@ func scoreOf(r *scorecard.Row) Score {
 		Partition:       faults.scoredUnder(scorecard.Partition, downtime),
 		PartitionErrors: faults.scoredUnder(scorecard.Partition, metric.ErrorRate.Metric()),
 		InDoubt:         faults.scoredUnder(scorecard.CoordinatorCrash, censoredIf(metric.InDoubt, outlastsFault)),
+
+		MessageCost:   costOf(r, metric.MessagesPerOp),
+		SyncCost:      costOf(r, metric.SyncsPerOp),
+		ReadP50:       in(scorecard.ReadStep, metric.ResponseP50),
+		RegionReadP50: in(scorecard.RegionReadStep, metric.ResponseP50),
+		Contention:    contentionOf(r),
+		Sizes:         sizesOf(r),
+		OtherShards:   faults.scoredUnder(scorecard.Crash, downtime.OfOtherShards()),
+
+		RedundancyAfterRestart:   faults.scoredUnder(scorecard.FollowerCrash, metric.CatchUp.Metric()),
+		RedundancyAfterPartition: faults.scoredUnder(scorecard.FollowerPartition, metric.CatchUp.Metric()),
+	}
+	if !s.HasReplicatedShards() { // any of its nodes may have crashed, so the shards have no order
+		s.OtherShards = Absent(metric.NotApplicable)
 	}
 	if !s.Timed {
 		s.Throughput = Absent(metric.NotApplicable)
@@ -99,19 +125,18 @@ func scoreOf(r *scorecard.Row) Score {
 	if len(faults.Trials) > 0 && !faults.Facts().Virtual && s.InDoubt.Missing == metric.NotInjected {
 		s.InDoubt = Absent(metric.NotApplicable) // real servers have no failpoints
 	}
-	// A search overloads the system on purpose, so an inconclusive check there marks only the throughput.
 	var judged []*analysis.Summary
-	for _, step := range []scorecard.Step{r.Steps.Faults, r.Steps.MoreFaults, r.Steps.Cost, r.Steps.Regions, r.Steps.Proposers, r.Steps.Load} {
-		judged = append(judged, systemOf(step.Trials).Trials...)
-	}
-	for _, t := range slices.Concat(judged, systemOf(r.Steps.Search.Trials).Trials) {
-		if t.Verdict == analysis.VerdictIllegal {
-			s.Violations = append(s.Violations, t)
-		}
-	}
 	steps := r.Steps.ByName()
 	for _, name := range slices.Sorted(maps.Keys(steps)) {
-		s.Violations = append(s.Violations, systemOf(steps[name].Violations).Trials...)
+		trials := systemOf(steps[name].Trials).Trials
+		if !scorecard.Overloads(name) { // an inconclusive check there marks only the throughput
+			judged = append(judged, trials...)
+		}
+		for _, t := range slices.Concat(trials, systemOf(steps[name].Violations).Trials) {
+			if t.Verdict == analysis.VerdictIllegal {
+				s.Violations = append(s.Violations, t)
+			}
+		}
 	}
 	s.Verdict = NewSystem(r.System, slices.Concat(judged, s.Violations)).Verdict()
 	if len(faults.Trials) == 0 && s.Verdict == analysis.VerdictOK { // their slice is missing, and a healthy cluster shows too little
@@ -119,6 +144,9 @@ func scoreOf(r *scorecard.Row) Score {
 	}
 	return s
 }
+
+// HasReplicatedShards reports whether the system is a commit protocol whose shards have several nodes each.
+func (s *Score) HasReplicatedShards() bool { return s.Commit && len(shard.ReplicaSets(s.Facts())) > 0 }
 
 func systemOf(summaries []analysis.Summary) *System {
 	var trials []*analysis.Summary
@@ -214,7 +242,11 @@ func (s *Score) Incomplete() bool {
 	if s.P50.Missing == metric.Overloaded {
 		return true
 	}
-	all := slices.Concat(finite, []Value{s.LowRateP50, s.RegionP50, s.AllNodesP99, s.AllNodesGood}, s.Outages())
+	all := slices.Concat(finite, []Value{s.LowRateP50, s.RegionP50, s.AllNodesP99, s.AllNodesGood, s.ReadP50, s.RegionReadP50},
+		s.Outages(), s.Contention.values())
+	for _, size := range s.Sizes {
+		all = append(all, size.Capacity, size.Busiest)
+	}
 	return slices.ContainsFunc(all, func(v Value) bool {
 		if !v.Present() {
 			return v.Missing != metric.NotApplicable && v.Missing != metric.Overloaded

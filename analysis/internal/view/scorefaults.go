@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 
 	"nines/analysis"
@@ -50,7 +51,7 @@ func newScoreFaults(class scorecard.Class, systems []*scorecard.Row, identities 
 	var columns []FaultColumn
 	for _, r := range systems {
 		column := FaultColumn{Name: r.System, Identity: identities[r]}
-		for _, step := range []string{scorecard.FaultStep, scorecard.MoreFaultsStep} {
+		for _, step := range []string{scorecard.FaultStep, scorecard.ThrottleStep, scorecard.MoreFaultsStep} {
 			for _, trial := range systemOf(r.Steps.ByName()[step].Trials).Trials {
 				column.Trials = append(column.Trials, trial)
 				t.Dirs[trial] = StepDir{r.System, step}
@@ -61,9 +62,12 @@ func newScoreFaults(class scorecard.Class, systems []*scorecard.Row, identities 
 	t.FaultTable = NewFaultTable(columns)
 	t.markMismatches(scorecard.Mismatches())
 	for _, row := range t.Rows {
-		optional := slices.ContainsFunc(row.Cells, func(c FaultCell) bool { return t.Dirs[c.Trial].Step == scorecard.MoreFaultsStep })
+		step := scorecard.FaultStep
+		for _, c := range row.Cells {
+			step = cmp.Or(t.Dirs[c.Trial].Step, step)
+		}
 		for i, r := range systems {
-			if cell := &row.Cells[i]; optional && cell.Trial == nil && !r.Plans(scorecard.MoreFaultsStep) {
+			if cell := &row.Cells[i]; cell.Trial == nil && !r.Plans(step) {
 				cell.Outage = Absent(metric.NotApplicable)
 				cell.Good = cell.Outage
 				cell.Unsupported = "the system or its settings do not support this fault"

@@ -1,5 +1,5 @@
 name: degraded-leader
-description: The eight products of failover-table with a leader that keeps running. Its disk stalls, its fsyncs are slow, it receives nothing, or it loses packets. It has 72 trials of 3 minutes, so use --jobs auto.
+description: The eight products of failover-table with a leader that keeps running. Its disk stalls, its fsyncs are slow, it receives nothing, it loses packets, or it is short of CPU time. It has 90 trials of 3 minutes, so use --jobs auto.
 # The systems and the load are those of failover-table. Each cell has six injections, in two clusters.
 systems:
   - etcd
@@ -19,6 +19,7 @@ matrix:
     - slow-sync(leader, 600ms) # longer than the deadline, so a write that waits for this fsync is late
     - one-way(rest -> leader)
     - loss(leader, 30%)
+    - throttle(leader, 0.05)
 timing: {heartbeat: 100ms, election: 1s} # etcd's defaults; the other systems ignore timing
 warmup: 2s
 links: none

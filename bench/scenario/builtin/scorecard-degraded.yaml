@@ -1,5 +1,5 @@
 name: scorecard-degraded
-description: More faults of nines scorecard for real servers. Their links and disks are slow or unreliable. It has 11 trials of 3 minutes per system, so use --jobs auto.
+description: More faults of nines scorecard for real servers. Their links and disks are slow or unreliable, or the leader is short of CPU time. It has 12 trials of 3 minutes per system, so use --jobs auto.
 # A server may react to these faults late, so they have a fixed length.
 systems: [etcd]
 matrix:
@@ -15,6 +15,7 @@ matrix:
     - delay(follower, 300ms)
     - slow-sync(follower, 600ms)
     - stall(follower)
+    - throttle(leader, 0.05)
 links: none
 load: {arrivals: constant, rate: 40, deadline: 500ms}
 workload: {name: ycsb-a, keys: 20}

@@ -29,7 +29,7 @@ import (
 // Command is nines scorecard, with its flags.
 type Command struct {
 	Systems   []string `predictor:"system" placeholder:"NAME" group:"Scenario:" help:"Systems to measure: built-in protocols, real servers or system files. Default: the consensus and commit protocols in this binary."`
-	Quick     bool     `group:"Scenario:" help:"Run only the faults, with fewer injections. Measure no speed."`
+	Quick     bool     `group:"Scenario:" help:"Inject each fault less often, and measure no throughput. A system in real time gets only the faults."`
 	MaxRate   *float64 `placeholder:"OPS" group:"Scenario:" help:"Highest rate to try, in operations per second. Default: 200000, or 2000000 for in-process systems."`
 	TimeLimit *string  `placeholder:"TIME" group:"Scenario:" help:"How long the search of each system may take, with its rounds. Default: 2m, or for in-process systems 80s, and less if there are over eight."`
 	Seed      *string  `placeholder:"N" group:"Scenario:" help:"Random seed for the load and the faults."`
@@ -37,7 +37,8 @@ type Command struct {
 	DryRun    bool     `group:"Safety:" help:"Print the steps, the faults and everything that would be started. Change nothing."`
 	Out       string   `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/scorecard-TIME."`
 	Quiet     bool     `short:"q" group:"Output:" help:"Print only errors, and the JSON if requested."`
-	JSON      bool     `group:"Output:" help:"Print the scorecard as JSON instead of the summary."`
+	JSON      bool     `xor:"tables" group:"Output:" help:"Print the scorecard as JSON instead of the summary."`
+	Tables    bool     `xor:"tables" group:"Output:" help:"Print all tables and conditions instead of the summary. They are also in scorecard.html."`
 	cmdline.SliceFlag
 
 	Secrets *redact.Secrets  `kong:"-"`
@@ -47,8 +48,8 @@ type Command struct {
 
 // Help returns the details for nines scorecard --help.
 func (*Command) Help() string {
-	return "The scorecard has a table of faults by systems, with the time without a good write. It adds each system's expected " +
-		"downtime per year, verdict, maximum throughput, latency, and messages and fsyncs per write. The built-in protocols take about 20 " +
+	return "The scorecard says which system to choose for each goal. It has each system's downtime under many faults and per year, its " +
+		"verdict, latency and cost, its results under contention, and its throughput by cluster size. The built-in protocols take up to 20 " +
 		"minutes on an idle machine, or about one with --quick, which needs no idle machine. The faults of a real server run in real time, which takes much longer.\n\n" +
 		"Systems of the same kind are compared in interleaved rounds, which give each one's ratio to the first and its CPU time " +
 		"per operation. Systems that cannot be told apart tie.\n\n" +
@@ -81,7 +82,7 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 		show.Line("%s", line)
 	}
 	show.Close()
-	o := runner.Options{Out: c.Out, DryRun: c.DryRun, Output: console.Mode{Quiet: c.Quiet, JSON: c.JSON}}
+	o := runner.Options{Out: c.Out, DryRun: c.DryRun, Output: console.Mode{Quiet: c.Quiet, JSON: c.JSON, Tables: c.Tables}}
 	changes := overrides.ChangesOf(c.Systems, []overrides.Option{{Name: "--seed", Path: "seed", Value: c.Seed}})
 	command := overrides.CommandLine(c.Secrets, []string{c.Outside.Binary(), "scorecard"}, changes, c.Set)
 	if c.Quick {

@@ -54,7 +54,7 @@ func TestFaultsRunOverTCP(t *testing.T) {
 		}
 		for _, p := range plans {
 			for _, step := range p.Runs {
-				if got := step.Plan.Scenario.Transport; got != want {
+				if got := step.Plan.Scenario.Transport; len(step.Plan.Scenario.Faults) > 0 && got != want {
 					t.Errorf("--set %s: %s/%s has the transport %q, want %q", set, p.System, step.Name, got, want)
 				}
 			}
@@ -86,6 +86,12 @@ func TestScorecardRefusesExistingClusters(t *testing.T) {
 }
 
 func TestScorecardSteps(t *testing.T) {
+	const (
+		underLoad = "throttle hot-key-faults "
+		fixed     = "idle low-rate reads regions "
+		speed     = "node-load capacity saturate"
+		quick     = "faults " + fixed + "hot-key few-accounts" // of a commit protocol
+	)
 	for _, c := range []struct {
 		name    string
 		cmd     Command
@@ -93,16 +99,20 @@ func TestScorecardSteps(t *testing.T) {
 		omitted string
 	}{
 		{"default", Command{}, map[string]string{
-			"paxos":         "faults more-faults low-rate regions all-nodes saturate",
-			"paxos-classic": "faults low-rate regions all-nodes saturate",
-			"2pc-raft":      "faults low-rate regions saturate",
-			"2pc-raft-par":  "faults low-rate regions saturate",
+			"paxos":         "faults more-faults " + underLoad + fixed + "region-reads hot-key all-nodes " + speed,
+			"paxos-classic": "faults " + underLoad + fixed + "region-reads hot-key all-nodes " + speed,
+			"2pc-raft":      "faults " + fixed + "region-reads hot-key few-accounts " + speed,
+			"2pc-raft-par":  "faults " + fixed + "region-reads hot-key few-accounts " + speed,
 		}, "paxos-classic/more-faults"},
-		{"quick", Command{Quick: true}, map[string]string{"paxos": "faults more-faults", "2pc-raft": "faults"}, ""},
-		{"five nodes", Command{Quick: true, Set: []string{"nodes=5"}}, map[string]string{"2pc": "faults", "2pc-raft": ""}, "Skipping 2pc-raft"},
+		{"quick", Command{Quick: true}, map[string]string{"paxos": "faults more-faults " + underLoad + fixed + "hot-key", "2pc-raft": quick}, ""},
+		{"quick in real time", Command{Quick: true, Set: []string{"time=real"}}, map[string]string{"paxos": "faults more-faults", "2pc": "faults"}, ""},
+		{"own faults", Command{Quick: true, Systems: []string{"raft"}, Set: []string{"faults=[{at: 2s, for: 10s, fault: isolate(n3)}]"}},
+			map[string]string{"raft": "faults more-faults " + fixed + "hot-key"}, ""},
+		{"five nodes", Command{Quick: true, Set: []string{"nodes=5"}}, map[string]string{"2pc": quick, "2pc-raft": ""}, "Skipping 2pc-raft"},
 		{"links for three nodes", Command{Quick: true, Systems: []string{"raft"}, Set: []string{"links=[[0s, 2ms, 4ms], [2ms, 0s, 2ms], [4ms, 2ms, 0s]]"}},
-			map[string]string{"raft": "faults"}, "raft/more-faults"},
-		{"a server", Command{Systems: []string{"etcd"}}, map[string]string{"etcd": "faults more-faults low-rate regions saturate"}, ""},
+			map[string]string{"raft": "faults " + underLoad + fixed + "hot-key"}, "raft/more-faults"},
+		{"a server", Command{Systems: []string{"etcd"}}, map[string]string{"etcd": "faults more-faults low-rate reads regions region-reads saturate"}, ""},
+		{"a server, quick", Command{Quick: true, Systems: []string{"etcd"}}, map[string]string{"etcd": "faults more-faults"}, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.cmd.Secrets = new(redact.Secrets)

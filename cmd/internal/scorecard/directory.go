@@ -96,6 +96,7 @@ func Report(ctx context.Context, t console.Terminal, o console.Mode, dir string)
 		w = io.Discard
 	}
 	v := console.ReportView(w, report.Place{Name: "Report", Path: filepath.Join(dir, scorecard.PageFile)})
+	v.Verbose = o.Verbose || o.Tables
 	if err := report.Scorecard(console.Styled(w), dir, c, v); err != nil {
 		return err
 	}

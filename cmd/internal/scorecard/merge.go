@@ -78,6 +78,7 @@ func mergeCards(set *sliceset.Set, cards map[string]*scorecard.Card) *scorecard.
 		for _, row := range c.Rows {
 			if i := merged.RowOf(row.System); row.Stuck != "" {
 				merged.Rows[i].Stuck = row.Stuck
+				merged.Rows[i].Planned = row.Planned
 			}
 		}
 	}

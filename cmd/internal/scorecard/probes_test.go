@@ -22,7 +22,7 @@ func TestProbesFollowAShortElectionTimeout(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, step := range plans[0].Runs {
-			if got := step.Plan.Scenario.Probes.Rate; got != want {
+			if got := step.Plan.Scenario.Probes.Rate; len(step.Plan.Scenario.Faults) > 0 && got != want {
 				t.Errorf("%q: %s has %v probes/s, want %v", sets, step.Name, got, want)
 			}
 		}

@@ -45,14 +45,15 @@ func (r *scoreRun) goOnInRealTime(ctx context.Context, p systemPlan, stuck *stuc
 		r.show.Line("%s had a consistency violation before that, so its results in virtual time are kept instead.", p.System)
 		return false
 	}
-	if err := r.discardVirtual(p, stuck); !r.completed(p.System, err) {
-		return false
-	}
-	delete(r.stuck, p.System) // no other step is running
 	again, err := p.inRealTime()
 	if !r.completed(p.System, err) {
 		return false
 	}
+	r.card.Rows[r.card.RowOf(p.System)].Planned = again.row().Planned // some steps exist only in virtual time
+	if err := r.discardVirtual(p, stuck); !r.completed(p.System, err) {
+		return false
+	}
+	delete(r.stuck, p.System)                                             // no other step is running
 	again.Runs = slices.DeleteFunc(again.Runs, func(s plannedStep) bool { // those that the user has put in real time
 		_, err := os.Stat(filepath.Join(r.dir, p.System, s.Name))
 		return err == nil

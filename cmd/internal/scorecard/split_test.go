@@ -126,7 +126,11 @@ func TestSliceContinuesItsSteps(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := stepNames(left), stepNames(plans)[1:]; !slices.Equal(got, want) {
+	inRealTime, err := plans[1].inRealTime()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := stepNames(left), stepNames([]systemPlan{plans[0], inRealTime})[1:]; !slices.Equal(got, want) {
 		t.Errorf("the steps %v remain, want %v", got, want)
 	}
 	if kept, _ := os.ReadDir(filepath.Join(r.dir, "raft")); fmt.Sprint(kept) != "[d faults/ d more-faults/ d replaced/]" {

@@ -94,23 +94,31 @@ func (c *Command) plan(name string, system scenario.System, sets []string, count
 	p.InProcess = system.Definition == "" && assembly.HostOf("inproc", system.Name).Virtual
 	p.recipe = recipeOf(p.Class)
 	if !slices.Contains(sets, "time=virtual") {
-		fallback := p
-		fallback.realTime = true
-		p.inRealTime = func() (systemPlan, error) { return fallback.addSteps(count) }
+		empty := p
+		p.inRealTime = func() (systemPlan, error) {
+			fallback := empty
+			fallback.realTime = true
+			return fallback.addSteps(count)
+		}
 	}
 	return p.addSteps(count)
 }
 
 func (p *scorePlanner) addSteps(count int) (systemPlan, error) {
-	if err := p.addFaults(); err != nil || p.cmd.Quick {
+	if err := p.addFaults(); err != nil {
 		return p.systemPlan, err
 	}
-	if err := p.addSpeed(count); err != nil {
-		return p.systemPlan, err
+	if !p.cmd.Quick {
+		if err := p.addSpeed(count); err != nil {
+			return p.systemPlan, err
+		}
 	}
-	p.addFixedRates()
+	p.addFaultless()
 	return p.systemPlan, nil
 }
+
+// simulated reports whether the step faults runs in virtual time, in which further steps take little time.
+func (p *scorePlanner) simulated() bool { return p.Runs[0].Plan.Scenario.Time == scenario.Virtual }
 
 // libraryDefaults returns the --set arguments for the defaults that a system declares for its library.
 func (c *Command) libraryDefaults(system scenario.System) (sets []string) {
@@ -194,33 +202,33 @@ func (p *scorePlanner) addFaults() error {
 		more.Jobs = run.Jobs
 		p.addOptional(scorecard.MoreFaultsStep, more)
 	}
+	if p.simulated() && !p.Commit && !slices.ContainsFunc(p.sets, choosesFaults) {
+		p.addFaultsUnderLoad(run)
+	}
 	return nil
+}
+
+// choosesFaults reports whether a --set argument replaces the faults, as opposed to changing their schedule.
+func choosesFaults(set string) bool {
+	changesSchedule := strings.HasPrefix(set, "faults[0].") && !setsField(set, "faults[0].fault")
+	return setsField(set, "faults") && !changesSchedule
+}
+
+// addFaultsUnderLoad adds the faults whose effect depends on the load. They keep the schedule of the step faults.
+func (p *scorePlanner) addFaultsUnderLoad(faults *run.Command) {
+	add := func(step, kinds string, defaults, defining []string) {
+		sets := slices.Concat(defaults, faults.Set, defining, []string{`matrix={"faults[0].fault": [` + kinds + "]}"})
+		p.addOptional(step, p.run(p.recipe.faults, sets))
+	}
+	// This load needs about twice the quota.
+	add(scorecard.ThrottleStep, `"throttle(leader, 0.005)"`, []string{modeledCPU}, []string{"load.rate=300"})
+	add(scorecard.HotKeyFaultsStep, scorecard.Crash+", "+scorecard.FollowerCrash, nil,
+		inRegions(hotKey, "load.arrivals=constant", lowRate))
 }
 
 // faultlessSets returns the user's --set arguments that apply to the steps without faults.
 func (p *scorePlanner) faultlessSets() []string {
 	return withoutFields(p.sets, "faults", "probes", "repeat", "time", "load.rate")
-}
-
-// addFixedRates adds the steps in which all systems get the same rate.
-func (p *scorePlanner) addFixedRates() {
-	own := withoutFields(p.faultlessSets(), "duration")
-	if p.InProcess && p.Speed.Search.Scenario.Disk.Kind == scenario.Files {
-		own = withoutFields(own, "disk")
-	}
-	common := slices.Concat(p.recipe.speedSets, own)
-	if !p.InProcess || p.realTime {
-		common = append(common, "time=real")
-	}
-	add := func(step string, sets ...string) {
-		p.addOptional(step, p.run("scorecard-cost", slices.Concat(common, sets)))
-	}
-	const everyNode = "load.policy=round-robin"
-	add(scorecard.CostStep)
-	add(scorecard.RegionStep, everyNode, "links=3-region", "load.deadline=1s")
-	if p.InProcess && !p.Commit {
-		add(scorecard.ProposerStep, everyNode, "load.arrivals=poisson", "load.rate=500")
-	}
 }
 
 // How long the search of an in-process system may take by default, in trials.

@@ -7,6 +7,8 @@ type Implementation struct {
 	Lacks []string `json:"lacks,omitempty"`
 	// OwnFiles means that in-process nodes wrote ordinary files, whose fsyncs were neither counted nor modeled.
 	OwnFiles bool `json:"own_files,omitempty"`
+	// Qualifiers are the conditions that change the rank of the system, as it declares them.
+	Qualifiers []string `json:"qualifiers,omitempty"`
 }
 
 // An Origin says who wrote a system. It is empty for a system that is neither of the two below.

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/analysis/project"
-	"nines/analysis/saturation"
 	"nines/internal/base/recordvalues"
 	"nines/internal/base/slicing"
 	"nines/internal/comparison/rounds"
@@ -23,27 +21,18 @@ const (
 	SystemsCSV = "scorecard.csv"
 	FaultsCSV  = "scorecard-faults.csv"
 	RoundsCSV  = "scorecard-rounds.csv"
+	SizesCSV   = "scorecard-sizes.csv"
 	PageFile   = "scorecard.html"
 	RatesFile  = "rates.yaml" // the fault rates of the projection
 )
 
-// The steps, each of which is a results directory below the directory of its system.
-const (
-	FaultStep      = "faults"
-	MoreFaultsStep = "more-faults" // those that need another cluster or another schedule
-	CostStep       = "low-rate"
-	RegionStep     = "regions"
-	ProposerStep   = "all-nodes"
-	SearchStep     = "saturate"
-	LoadStep       = "half-load"
-	StuckStep      = "stuck" // the attempt in virtual time of a system that cannot run in it
-)
-
 // The faults behind the columns, as the built-in scenarios spell them.
 const (
-	Crash            = "crash(leader)"
-	Partition        = "isolate(leader)"
-	CoordinatorCrash = "at(voted, kill(coordinator))"
+	Crash             = "crash(leader)"
+	FollowerCrash     = "crash(follower)"
+	Partition         = "isolate(leader)"
+	FollowerPartition = "isolate(follower)"
+	CoordinatorCrash  = "at(voted, kill(coordinator))"
 )
 
 // A Card is the content of scorecard.json. Before the first step, its rows have only their names, kinds and steps.
@@ -108,8 +97,9 @@ type Row struct {
 
 	Split map[string]Assignment `json:"split,omitempty"` // by step, if the scorecard has slices
 
-	Origin  recordvalues.Origin `json:"origin,omitempty"`
-	Changed []string            `json:"changed_settings,omitempty"` // as NAME=VALUE
+	Origin     recordvalues.Origin `json:"origin,omitempty"`
+	Changed    []string            `json:"changed_settings,omitempty"` // as NAME=VALUE
+	Qualifiers []string            `json:"qualifiers,omitempty"`       // what the tables show beside its name
 
 	Transport string `json:"transport,omitempty"`          // of the links under faults; empty for a real server's own connections
 	Time      string `json:"time,omitempty"`               // virtual or real: the clock of its trials with faults
@@ -134,6 +124,28 @@ type Row struct {
 	Faults          []Fault          `json:"faults,omitempty"`
 	Verdict         analysis.Verdict `json:"verdict"`
 	Expected        bool             `json:"violation_expected,omitempty"` // the protocol is known to be unsafe under that fault
+
+	IdleMessages  Value `json:"idle_messages_per_s,omitzero"`
+	IdleSyncs     Value `json:"idle_fsyncs_per_s,omitzero"`
+	WriteMessages Value `json:"messages_per_further_write,omitzero"`
+	WriteSyncs    Value `json:"fsyncs_per_further_write,omitzero"`
+	ReadMessages  Value `json:"messages_per_further_read,omitzero"`
+	ReadSyncs     Value `json:"fsyncs_per_further_read,omitzero"`
+	ReadP50       Value `json:"low_rate_read_p50_ms,omitzero"`
+	RegionReadP50 Value `json:"three_regions_read_p50_ms,omitzero"`
+
+	HotKeyP50           Value `json:"hot_key_p50_ms,omitzero"`
+	HotKeyP99           Value `json:"hot_key_p99_ms,omitzero"`
+	HotKeyCrash         Value `json:"hot_key_crash_write_downtime_ms,omitzero"`
+	HotKeyFollowerCrash Value `json:"hot_key_follower_crash_write_downtime_ms,omitzero"`
+	HotKeyCommits       Value `json:"hot_key_commits_ops_s,omitzero"`
+	FewAccountsCommits  Value `json:"few_accounts_commits_ops_s,omitzero"`
+
+	OtherShards              Value `json:"crash_other_shards_write_downtime_ms,omitzero"`
+	RedundancyAfterRestart   Value `json:"restart_to_full_redundancy_ms,omitzero"`
+	RedundancyAfterPartition Value `json:"reconnection_to_full_redundancy_ms,omitzero"`
+
+	Sizes []Size `json:"sizes,omitempty"`
 
 	// Incomplete is set if a value that the system can supply is missing or cannot be relied on. The
 	// values of a trial with a violation are left to the verdict.
@@ -163,6 +175,13 @@ type Fault struct {
 	NeverCaughtUp int `json:"never_caught_up,omitempty"`
 }
 
+// A Size is a system on some number of nodes, whose CPU time is modeled.
+type Size struct {
+	Nodes    int   `json:"nodes"`
+	Capacity Value `json:"capacity_ops_s"`
+	Busiest  Value `json:"busiest_node_utilization"` // at a rate that all systems get
+}
+
 // A Value is a cell of the scorecard.
 type Value struct {
 	Value   *float64 `json:"value"`
@@ -172,30 +191,4 @@ type Value struct {
 	Under   float64  `json:"under,omitempty"`    // Value is 0, and the true value is below this
 	Missing string   `json:"missing,omitempty"`  // why there is no value
 	Mark    string   `json:"mark,omitempty"`     // invalid, inconclusive or violation
-}
-
-// Steps are the results from which a row is computed. A step that did not run has no trials.
-type Steps struct {
-	Faults, MoreFaults       Step
-	Cost, Regions, Proposers Step
-	Search, Load             Step
-	Found                    saturation.System
-	Year                     *project.Projection // nil if there is none
-}
-
-// ByName returns each step under the name of its directory.
-func (s *Steps) ByName() map[string]*Step {
-	return map[string]*Step{
-		FaultStep: &s.Faults, MoreFaultsStep: &s.MoreFaults,
-		CostStep: &s.Cost, RegionStep: &s.Regions, ProposerStep: &s.Proposers,
-		SearchStep: &s.Search, LoadStep: &s.Load,
-	}
-}
-
-// A Step is the trials of one results directory.
-type Step struct {
-	Trials   []analysis.Summary
-	Settings map[string]string // the effective fields of its scenario, by path
-	// Violations replaces Trials for a step that did not end. Its other trials would give values and a verdict on too little.
-	Violations []analysis.Summary
 }

@@ -46,6 +46,7 @@ func declare(name, about string, cfg config) system.System {
 	return raftshard.Declare(system.System{
 		Name:       name,
 		About:      about,
+		Qualifiers: []string{"keys known first"}, // no workload has a transaction whose keys depend on a read
 		Guarantees: system.Guarantees{Acknowledged: "a majority of the shard that sequenced it has it on disk"},
 		Failpoints: []string{pointDecided, raftcore.PointElected},
 		Configure:  cfg.configure,

@@ -47,5 +47,8 @@ func (c config) configure(s *system.System, values map[string]string) error {
 	}
 	s.Guarantees.Reads = reads
 	c.groups.Raft.Lease = reads == system.LeaseReads
+	if !c.groups.Raft.Lease { // every timestamp then costs a round trip, unlike in TiDB
+		s.Qualifiers = []string{"no leases"}
+	}
 	return c.groups.Configure(s, c.newNode)
 }

@@ -87,6 +87,7 @@ func prepare(s *system.System) setup.Prepared {
 		Notices:     s.Elections.Timeout,
 		Synchronous: s.Guarantees.Synchronous,
 		OwnFiles:    s.OwnFiles,
+		Qualifiers:  s.Qualifiers,
 		Queues:      s.EventLoop,
 		Start:       func(cfg inproc.Config) (bench.Cluster, error) { return start(s, cfg) },
 	}

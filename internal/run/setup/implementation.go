@@ -15,6 +15,7 @@ func (x *Spec) implementation() (about recordvalues.Implementation) {
 		about.Origin = recordvalues.Reference
 	}
 	about.OwnFiles = x.Ready.OwnFiles
+	about.Qualifiers = x.Ready.Qualifiers
 	for _, setting := range x.system.LibraryDefaults {
 		if name, value, _ := strings.Cut(setting, "="); x.Settings[name] != value {
 			about.Lacks = append(about.Lacks, setting)

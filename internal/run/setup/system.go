@@ -85,6 +85,8 @@ type Prepared struct {
 	Queues bool
 	// OwnFiles reports that the nodes write ordinary files instead of using the disks of the in-process host.
 	OwnFiles bool
+	// Qualifiers are those of [recordvalues.Implementation].
+	Qualifiers []string
 	// Start starts a cluster.
 	Start func(inproc.Config) (bench.Cluster, error)
 	// Review is that of [trial.Config]. It may be nil.

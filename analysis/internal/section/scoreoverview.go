@@ -1,0 +1,84 @@
+package section
+
+import (
+	"fmt"
+	"slices"
+
+	"nines/analysis"
+	"nines/analysis/internal/view"
+	"nines/internal/base/humanize"
+	"nines/internal/comparison/scorecard"
+)
+
+// A scoreColumn is a column of a table that has a row for each system.
+type scoreColumn struct {
+	heading string
+	of      func(*view.Score) view.Value
+}
+
+// table has a row for each system, and those of the columns that have a result.
+func (k scoreKind) table(title string, columns ...scoreColumn) Table {
+	t := newTable(title, 1, nameColumn("system"))
+	t.Inline = true
+	for _, c := range columns {
+		t.Columns = append(t.Columns, numberColumn(c.heading))
+	}
+	for i := range k.scores {
+		row := []Cell{text(k.scores[i].Title())}
+		for _, c := range columns {
+			row = append(row, value(c.of(&k.scores[i])))
+		}
+		t.add(row...)
+	}
+	return t.pruned()
+}
+
+// overview has the main results of each system.
+func (k scoreKind) overview() Table {
+	crash := scoreColumn{"outage if leader crashes", func(s *view.Score) view.Value { return s.CellUnder(scorecard.Crash).Outage }}
+	regions := scoreColumn{"p50 in 3 regions", func(s *view.Score) view.Value { return s.RegionP50 }}
+	columns := []scoreColumn{
+		crash,
+		{"hot key: follower crashes", func(s *view.Score) view.Value { return s.Contention.FollowerCrash }},
+		regions,
+		{"hot key: p50", func(s *view.Score) view.Value { return s.Contention.P50 }},
+	}
+	if k.commit {
+		columns = []scoreColumn{crash, regions, {"commits on few accounts", func(s *view.Score) view.Value { return s.Contention.FewAccounts }}}
+	}
+	t := k.table("Overview of "+k.operation+"s", columns...)
+	t.Inline = false // the columns then fit a terminal
+	for i := range t.Rows {
+		t.Rows[i] = slices.Insert(t.Rows[i], 1, yearCell(&k.scores[i]))
+		t.noteIsolation(&k.scores[i])
+		if p := k.scores[i].Steps.Year; p != nil && p.Expectation().Extrapolated {
+			t.note(extrapolatedNote)
+		}
+	}
+	t.Columns = slices.Insert(t.Columns, 1, numberColumn("downtime per year"))
+	t.define("The downtime per year counts crashes and isolated nodes, under a load with hardly any conflicts.")
+	if slices.ContainsFunc(k.scores, func(s view.Score) bool { return len(s.Steps.HotKey.Trials) > 0 }) {
+		t.define("The hot key and the few accounts are in 3 regions.")
+	}
+	return t
+}
+
+// passedSystems states the verdicts that no warning states.
+func passedSystems(scores []view.Score) []Message {
+	passed, others := split(scores, func(s view.Score) bool { return s.Verdict == analysis.VerdictOK })
+	names := func(scores []view.Score) (all []string) {
+		for i := range scores {
+			all = append(all, scores[i].Name)
+		}
+		return all
+	}
+	switch {
+	case len(passed) == 0:
+		return nil
+	case len(passed) <= len(others) || len(passed) == 1:
+		return labelled("Consistency", humanize.All(names(passed))+" passed.")
+	case len(others) == 0:
+		return labelled("Consistency", fmt.Sprintf("All %d systems passed.", len(passed)))
+	}
+	return labelled("Consistency", "All systems but "+humanize.All(names(others))+" passed.")
+}
