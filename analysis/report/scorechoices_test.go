@@ -48,6 +48,8 @@ func onNodes(nodes int, throughput, busiest float64) analysis.Summary {
 func TestWhatToChoose(t *testing.T) {
 	qualified := inRegions("near", 30)
 	qualified.Steps.Faults.Trials[0].Facts.Implementation = recordvalues.Implementation{Qualifiers: []string{"no leases"}}
+	single := inRegions("single", 1)
+	single.Steps.Faults.Trials[0].Facts.Nodes = []string{"n1"}
 	sized := func(name string, throughput, busiest float64) scorecard.Row {
 		return withStep(scoredRow(name, 1000, 1), scorecard.CapacityStep, onNodes(3, 900, 1), onNodes(9, throughput, busiest))
 	}
@@ -60,6 +62,7 @@ func TestWhatToChoose(t *testing.T) {
 		{"a small difference", "Latency in 3 regions", []scorecard.Row{inRegions("far", 32), inRegions("near", 30)}, ""},
 		{"a tie", "Latency in 3 regions", []scorecard.Row{inRegions("far", 60), inRegions("twin", 31), inRegions("near", 30)}, "near or twin"},
 		{"a condition", "Latency in 3 regions", []scorecard.Row{inRegions("far", 60), qualified}, "near (no leases)"},
+		{"no replication", "Latency in 3 regions", []scorecard.Row{inRegions("far", 60), inRegions("near", 30), single}, "near"},
 		{"a violation", "Latency in 3 regions",
 			[]scorecard.Row{inRegions("far", 60), inRegions("near", 30), withViolation(inRegions("unsafe", 1), "crash(follower)")}, "near"},
 		{"a significant difference", "Failover after a crash", []scorecard.Row{scoredRow("slow", 1000, 3), scoredRow("quick", 1000, 1)}, "quick"},

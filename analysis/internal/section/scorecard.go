@@ -82,9 +82,8 @@ func (s *Scorecard) Summaries() []Summary {
 		next.Context = s.Findings
 	}
 	all := []Summary{next}
-	next.Tables = slices.Clone(next.Tables)
 	for _, t := range s.Faults {
-		next.Tables = append(next.Tables, withoutLetters(t))
+		next.Tables = slices.Concat(next.Tables, []Table{withoutLetters(t)})
 	}
 	all = append(all, next)
 	for _, t := range s.Details {
@@ -128,11 +127,13 @@ func scoreWarnings(s *view.Score) (all []Message) {
 			warn(name, "A consistency check of "+s.Name+" was inconclusive")
 		}
 	}
-	if len(s.Steps.Search.Trials) > 0 && (!s.Throughput.Present() || s.Throughput.Censored) {
-		warn(scorecard.SearchStep, fmt.Sprintf("The knee of %s is %s", s.Name, s.Steps.Found.Knee))
-		if last := &all[len(all)-1]; s.Throughput.Present() { // its table marks it as a lower bound
-			last.Text, last.Detail = "", last.Text
-		}
+	knee := fmt.Sprintf("The knee of %s is %s", s.Name, s.Steps.Found.Knee)
+	switch {
+	case len(s.Steps.Search.Trials) == 0:
+	case !s.Throughput.Present():
+		warn(scorecard.SearchStep, knee)
+	case s.Throughput.Censored: // a summary has neither the value nor this detail
+		all = append(all, Message{Label: "Note", Detail: knee + "."})
 	}
 	if len(s.Steps.Faults.Trials) > 0 && s.Steps.Year == nil {
 		warn(scorecard.FaultStep, "No fault injection of "+s.Name+" is usable for a projection")

@@ -64,9 +64,9 @@ func (t *Table) addChoice(g goal, class []view.Score) {
 		advice = "any but " + humanize.All(titlesOf(rest))
 	}
 	t.add(text(g.name), text(advice), g.cellOf(&chosen[len(chosen)-1]), g.cellOf(&others[0]))
-	isUnreplicated := func(s view.Score) bool { return !s.HasReplicatedShards() }
-	if !g.anyReplication && chosen[0].HasReplicatedShards() && slices.ContainsFunc(class, isUnreplicated) {
-		t.note("Commit protocols without replication compete only in failover.")
+	isUnreplicated := func(s view.Score) bool { return !s.Replicated() }
+	if !g.anyReplication && chosen[0].Replicated() && slices.ContainsFunc(class, isUnreplicated) {
+		t.note("Systems without replication do not compete in speed.")
 	}
 	if g.needsLeader && slices.ContainsFunc(class, func(s view.Score) bool { return s.CellUnder(scorecard.Crash).NoLeader }) {
 		t.note("Systems without a leader do not compete in failover or in the sum of faults.")

@@ -22,7 +22,7 @@ type goal struct {
 	// best returns the names of the winners. The default is those whose result no other is clearly better than.
 	best func(rivals []view.Score) []string
 	cell func(*view.Score) Cell // the default shows the result
-	// anyReplication lets unreplicated shards compete with replicated ones, whose speed they beat by doing less.
+	// anyReplication lets unreplicated systems compete with replicated ones, whose speed they beat by doing less.
 	anyReplication bool
 	needsLeader    bool // its result is absent for a system without one
 }
@@ -53,7 +53,8 @@ func goalsOf(c *scorecard.Card, class *view.ScoreFaults) []goal {
 
 func yearGoal() goal {
 	return goal{
-		name: "Downtime, no conflicts",
+		name:           "Downtime, no conflicts",
+		anyReplication: true,
 		result: func(s *view.Score) view.Value {
 			if s.Steps.Year == nil {
 				return view.Absent(metric.NotMeasured)
@@ -179,11 +180,11 @@ func (g goal) winners(rivals []view.Score) []string {
 
 // rivalsIn returns the systems that compete for the goal, from the best result to the worst.
 func (g goal) rivalsIn(class []view.Score) []view.Score {
-	someReplicated := slices.ContainsFunc(class, func(s view.Score) bool { return s.HasReplicatedShards() })
+	someReplicated := slices.ContainsFunc(class, func(s view.Score) bool { return s.Replicated() })
 	rivals := slices.DeleteFunc(slices.Clone(class), func(s view.Score) bool {
 		v := g.result(&s)
 		measured := v.Present() && v.Validity.Status == view.Valid || v.Missing == metric.Overloaded
-		doesLess := someReplicated && !s.HasReplicatedShards() && !g.anyReplication
+		doesLess := someReplicated && !s.Replicated() && !g.anyReplication
 		return !measured || doesLess || s.Verdict != analysis.VerdictOK
 	})
 	rank := func(s *view.Score) float64 {

@@ -132,7 +132,7 @@ func (k scoreKind) sizes() Table {
 	if trial := k.firstTrial(scorecard.NodeLoadStep); trial != nil {
 		t.note("Busiest: the CPU utilization of the busiest node at " + k.rate(trial) + ".")
 	}
-	if slices.ContainsFunc(k.scores, func(s view.Score) bool { return s.HasReplicatedShards() }) {
+	if slices.ContainsFunc(k.scores, func(s view.Score) bool { return s.Commit && s.Replicated() }) {
 		t.note("Further nodes form further shards. A single replicated shard needs no commit protocol.")
 	}
 	t.note(modeledNote)

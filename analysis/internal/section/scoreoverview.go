@@ -75,7 +75,7 @@ func passedSystems(scores []view.Score) []Message {
 	switch {
 	case len(passed) == 0:
 		return nil
-	case len(passed) <= len(others) || len(passed) == 1:
+	case len(passed) <= max(len(others), 2):
 		return labelled("Consistency", humanize.All(names(passed))+" passed.")
 	case len(others) == 0:
 		return labelled("Consistency", fmt.Sprintf("All %d systems passed.", len(passed)))

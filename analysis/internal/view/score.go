@@ -114,7 +114,7 @@ func scoreOf(r *scorecard.Row) Score {
 		RedundancyAfterRestart:   faults.scoredUnder(scorecard.FollowerCrash, metric.CatchUp.Metric()),
 		RedundancyAfterPartition: faults.scoredUnder(scorecard.FollowerPartition, metric.CatchUp.Metric()),
 	}
-	if !s.HasReplicatedShards() { // any of its nodes may have crashed, so the shards have no order
+	if !s.Commit || !s.Replicated() { // only replicated shards have a leader that can crash
 		s.OtherShards = Absent(metric.NotApplicable)
 	}
 	if !s.Timed {
@@ -145,8 +145,11 @@ func scoreOf(r *scorecard.Row) Score {
 	return s
 }
 
-// HasReplicatedShards reports whether the system is a commit protocol whose shards have several nodes each.
-func (s *Score) HasReplicatedShards() bool { return s.Commit && len(shard.ReplicaSets(s.Facts())) > 0 }
+// Replicated reports whether the system, or each of its shards, has several nodes.
+func (s *Score) Replicated() bool {
+	sets := shard.ReplicaSets(s.Facts())
+	return len(sets) > 0 && len(sets[0]) > 1
+}
 
 func systemOf(summaries []analysis.Summary) *System {
 	var trials []*analysis.Summary

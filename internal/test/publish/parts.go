@@ -60,7 +60,6 @@ func parts() []part {
 		{
 			name: "scorecard",
 			kind: scorecardKind,
-			args: []string{"--time-limit", "90s"}, // for about twice the default number of rounds
 			files: []string{
 				"scorecard.md", "scorecard.json", "rates.yaml", "*/faults/summary.csv", "*/low-rate/summary.csv",
 				"charts/faults-*.svg", "charts/latency-throughput.svg", "charts/throughput-downtime.svg",
@@ -82,6 +81,12 @@ func parts() []part {
 			name:    "power-loss",
 			args:    []string{"power-loss"},
 			servers: []string{"namespaces", "FUSE", "etcd", "redis", "zookeeper", "patroni"},
+			files:   []string{"tables.md", "manifest.json", "summary.csv"},
+		},
+		{
+			name:    "leases",
+			args:    []string{"leases", "--repeat", "6", "--jobs", "auto"},
+			servers: []string{"namespaces", "etcd", "zookeeper"},
 			files:   []string{"tables.md", "manifest.json", "summary.csv"},
 		},
 		{

@@ -31,7 +31,7 @@ func TestPublishedValuesRepeat(t *testing.T) {
 	const synchronous = "--set=systems[0].async=false"
 	const tcp = "--set=transport=tcp"
 	cost := func(args ...string) []string {
-		return append([]string{"scorecard-cost", "--set=disk={kind: memory, sync: 1ms}", "--set=warmup=500ms"}, args...)
+		return append([]string{"scorecard-cost", "--set=disk={kind: memory, sync: 1ms}", "--set=warmup=3s"}, args...)
 	}
 	for _, c := range []struct {
 		part string
