@@ -61,7 +61,7 @@ func TestEnterTheComparison(t *testing.T) {
 		{"./nines-mine scorecard --dry-run", 0, "etcdraft.*mine"},
 		{"./nines-mine schema", 0, `"mine"`},
 		{"./nines-mine explore --resume results/explore-* --for 1s", 0, "mine"},
-		{"./nines report results/first", 0, `mine raft.*Load under faults: \d`},
+		{"./nines report results/first --tables", 0, `mine raft.*Load under faults: \d`},
 		{"./nines compare a b || true", 0, "timing.heartbeat"},
 		{"./nines explore --resume results/explore-*", 2, missing},
 		{"rm -r a/trials/mine-2 && ./nines run --resume a", 2, missing},

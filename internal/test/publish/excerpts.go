@@ -19,7 +19,10 @@ type excerpt struct {
 func excerpts() []excerpt {
 	type tables = []func(*report) table
 	return []excerpt{
-		{"docs/guides/scorecard.md", "scorecard", tables{consensus, commit}},
+		{"docs/guides/scorecard.md", "scorecard", tables{
+			titled("What to choose among consensus protocols"), titled("Overview of writes"), capacityAndCost("write"),
+			titled("What to choose among commit protocols"), titled("Overview of transactions"), capacityAndCost("transaction"),
+		}},
 		{"docs/failover-table.md", failoverPart, tables{failover, anomalies}},
 		{"docs/failover-table.md", degradedPart, tables{downtimes}},
 		{"docs/failover-table.md", "power-loss", tables{powerLoss}},
@@ -29,19 +32,19 @@ func excerpts() []excerpt {
 	}
 }
 
-func consensus(r *report) table {
-	t := r.table("Cost and latency per write", "system", "messages", "fsyncs", "p50 in 3 regions")
-	r.join(&t, "throughput (ops/s)", "closed-loop writes/s")
-	r.join(&t, "expected downtime per year", "downtime per year (95% CI)")
-	return t
+// titled returns a whole table.
+func titled(title string) func(*report) table {
+	return func(r *report) table { return r.table(title) }
 }
 
-func commit(r *report) table {
-	t := r.table("Cost and latency per transaction", "system", "messages", "fsyncs")
-	r.join(&t, "in doubt", "in doubt if the coordinator dies")
-	r.join(&t, "throughput (ops/s)", "closed-loop transactions/s")
-	r.join(&t, "expected downtime per year", "downtime per year (95% CI)")
-	return t
+func capacityAndCost(operation string) func(*report) table {
+	return func(r *report) table {
+		t := r.table("Capacity for "+operation+"s by cluster size, with one modeled CPU per node",
+			"system", "capacity of 3 nodes", "capacity of 9 nodes", "busiest of 9 nodes")
+		r.join(&t, "idle: messages per second", "idle messages/s")
+		r.join(&t, "messages per "+operation, "messages per further "+operation)
+		return t
+	}
 }
 
 // failover omits the good requests, which cannot be compared between products because the length of a fault depends on
