@@ -18,7 +18,7 @@ func TestScorecardShowsContentionAndCost(t *testing.T) {
 	testenv.Slow(t)
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "out")
-	summary, _ := exitsWith(t, exit.OK, "scorecard", "--quick", "--systems", "paxos,epaxos,2pc-raft,calvin,percolator", "--out", dir)
+	summary, _ := exitsWith(t, exit.OK, "scorecard", "--quick", "--systems", "paxos,epaxos,2pc-raft,calvin,percolator,paxoscommit", "--out", dir)
 	if !strings.HasPrefix(summary, "What to choose") || !strings.Contains(summary, "percolator (no leases)") {
 		t.Errorf("the summary is:\n%s", summary)
 	}
@@ -41,6 +41,7 @@ func TestScorecardShowsContentionAndCost(t *testing.T) {
 		{"calvin: commits on one key", calvin.HotKeyCommits, 300, 2},
 		{"calvin: commits on few accounts", calvin.FewAccountsCommits, 300, 2},
 		{"paxos: heartbeats and their responses", paxos.IdleMessages, 40, 0},
+		{"paxoscommit: it has no heartbeats", card.Rows[5].IdleMessages, 0, 0},
 		{"paxos: messages per write", paxos.WriteMessages, 4, 0},
 		{"paxos: fsyncs per read", paxos.ReadSyncs, 0, 0},
 		{"2pc-raft: six log entries and four messages", twoPC.WriteMessages, 28, 0},

@@ -61,14 +61,16 @@ func TestWhatToChoose(t *testing.T) {
 		{"a clear winner", "Latency in 3 regions", []scorecard.Row{inRegions("far", 60), inRegions("near", 30)}, "near"},
 		{"a small difference", "Latency in 3 regions", []scorecard.Row{inRegions("far", 32), inRegions("near", 30)}, ""},
 		{"a tie", "Latency in 3 regions", []scorecard.Row{inRegions("far", 60), inRegions("twin", 31), inRegions("near", 30)}, "near or twin"},
+		{"a chain of ties", "Latency in 3 regions",
+			[]scorecard.Row{inRegions("a", 30), inRegions("b", 32), inRegions("c", 34), inRegions("far", 60)}, "any but far"},
 		{"a condition", "Latency in 3 regions", []scorecard.Row{inRegions("far", 60), qualified}, "near (no leases)"},
 		{"no replication", "Latency in 3 regions", []scorecard.Row{inRegions("far", 60), inRegions("near", 30), single}, "near"},
 		{"a violation", "Latency in 3 regions",
 			[]scorecard.Row{inRegions("far", 60), inRegions("near", 30), withViolation(inRegions("unsafe", 1), "crash(follower)")}, "near"},
 		{"a significant difference", "Failover after a crash", []scorecard.Row{scoredRow("slow", 1000, 3), scoredRow("quick", 1000, 1)}, "quick"},
 		{"no significant difference", "Failover after a crash", []scorecard.Row{scoredRow("one", 1000, 1.05), scoredRow("twin", 1000, 1)}, ""},
-		{"a lower bound that is low", "Capacity of 9 nodes", []scorecard.Row{sized("stalled", 200, 0.1), sized("busy", 800, 1)}, "busy"},
-		{"a lower bound that is high", "Capacity of 9 nodes", []scorecard.Row{sized("spread", 2000, 0.7), sized("busy", 800, 1)}, "spread"},
+		{"a lower bound that is low", "Requests/s on 9 nodes", []scorecard.Row{sized("stalled", 200, 0.1), sized("busy", 800, 1)}, "busy"},
+		{"a lower bound that is high", "Requests/s on 9 nodes", []scorecard.Row{sized("spread", 2000, 0.7), sized("busy", 800, 1)}, "spread"},
 	} {
 		_, dir, _ := writeScorecard(t, c.rows...)
 		tables, err := os.ReadFile(filepath.Join(dir, scorecard.TablesFile))

@@ -32,12 +32,6 @@ func TestTieAtPeakIsExplained(t *testing.T) {
 	}
 }
 
-func TestFastestSystemsOmitOneThatLosesToThem(t *testing.T) {
-	if got := fastestSystems(tiedAtPeak().Systems); !slices.Equal(got, []string{"a", "c"}) {
-		t.Errorf("the fastest systems are %v", got)
-	}
-}
-
 func TestPeakOfOneTrialIsNamed(t *testing.T) {
 	for trials, want := range map[int]bool{1: true, 3: false} {
 		c := tiedAtPeak()

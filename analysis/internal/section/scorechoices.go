@@ -24,8 +24,8 @@ func choices(c *scorecard.Card, scores []view.Score) (all []Table) {
 			for _, g := range goalsOf(c, faults) {
 				t.addChoice(g, class)
 			}
-			t.define(fmt.Sprintf("Result: the worst of the chosen systems. No system beats them significantly or, where a value has no "+
-				"confidence interval, by %.0f%%. A goal without such a difference is left out, as is a system that did not pass.", 100*view.Margin))
+			t.define(fmt.Sprintf("Each chosen system beats all the others significantly, or by %.0f%% if a value has no confidence interval. "+
+				"The result is their worst. A goal without such a difference is left out, as is a system that did not pass.", 100*view.Margin))
 			all = append(all, t)
 		}
 	}
@@ -52,24 +52,22 @@ func joinedChoices(tables []Table) []Table {
 }
 
 func (t *Table) addChoice(g goal, class []view.Score) {
-	rivals := g.rivalsIn(class)
-	names := g.winners(rivals)
-	chosen, others := split(rivals, func(s view.Score) bool { return slices.Contains(names, s.Name) })
-	if len(chosen) == 0 || len(others) == 0 {
+	eligible := g.eligible(class)
+	chosen, others := g.winners(g.rivalsIn(eligible))
+	if len(others) == 0 {
 		return
 	}
-	_, rest := split(class, func(s view.Score) bool { return slices.Contains(names, s.Name) })
+	isChosen := func(s view.Score) bool {
+		return slices.ContainsFunc(chosen, func(c view.Score) bool { return c.Name == s.Name })
+	}
+	_, rest := split(eligible, isChosen)
 	advice := humanize.Either(titlesOf(chosen))
 	if len(chosen) > 2 && len(rest) < len(chosen) {
 		advice = "any but " + humanize.All(titlesOf(rest))
 	}
 	t.add(text(g.name), text(advice), g.cellOf(&chosen[len(chosen)-1]), g.cellOf(&others[0]))
-	isUnreplicated := func(s view.Score) bool { return !s.Replicated() }
-	if !g.anyReplication && chosen[0].Replicated() && slices.ContainsFunc(class, isUnreplicated) {
-		t.note("Systems without replication do not compete in speed.")
-	}
-	if g.needsLeader && slices.ContainsFunc(class, func(s view.Score) bool { return s.CellUnder(scorecard.Crash).NoLeader }) {
-		t.note("Systems without a leader do not compete in failover or in the sum of faults.")
+	if len(eligible) < len(class) {
+		t.note("Unreplicated systems are not ranked in speed, nor leaderless ones in failover.")
 	}
 	for i := range chosen {
 		t.noteIsolation(&chosen[i])

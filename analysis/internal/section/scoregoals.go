@@ -19,12 +19,12 @@ type goal struct {
 	// result is absent for a system that does not compete. An overloaded one competes, and loses.
 	result       func(*view.Score) view.Value
 	moreIsBetter bool
-	// best returns the names of the winners. The default is those whose result no other is clearly better than.
-	best func(rivals []view.Score) []string
-	cell func(*view.Score) Cell // the default shows the result
+	// ranking returns the test of a significant difference. Without it, the results must be clearly apart.
+	ranking func(rivals []view.Score) (beats func(a, b *view.Score) bool)
+	cell    func(*view.Score) Cell // the default shows the result
 	// anyReplication lets unreplicated systems compete with replicated ones, whose speed they beat by doing less.
 	anyReplication bool
-	needsLeader    bool // its result is absent for a system without one
+	needsLeader    bool
 }
 
 // largestSize is the number of nodes at which the summary compares the capacity.
@@ -32,10 +32,10 @@ const largestSize = 9
 
 func goalsOf(c *scorecard.Card, class *view.ScoreFaults) []goal {
 	latency := goal{name: "Latency in 3 regions", result: func(s *view.Score) view.Value { return s.RegionP50 }}
-	capacity := goal{name: fmt.Sprintf("Capacity of %d nodes", largestSize), moreIsBetter: true,
+	capacity := goal{name: fmt.Sprintf("Requests/s on %d nodes", largestSize), moreIsBetter: true,
 		result: func(s *view.Score) view.Value { return s.Size(largestSize).Capacity }}
 	if class.Commit {
-		commits := goal{name: "Commits on few accounts", moreIsBetter: true,
+		commits := goal{name: "Commits/s, few accounts", moreIsBetter: true,
 			result: func(s *view.Score) view.Value { return s.Contention.FewAccounts }}
 		return []goal{failoverGoal(), latency, commits, capacity, throughputGoal(c)}
 	}
@@ -62,9 +62,9 @@ func yearGoal() goal {
 			return view.Exact(metric.Plain, float64(s.Steps.Year.Expectation().Value))
 		},
 		cell: yearCell,
-		best: func(rivals []view.Score) []string {
+		ranking: func(rivals []view.Score) func(a, b *view.Score) bool {
 			less := rankYears(projectionsOf(rivals))
-			return unbeaten(rivals, func(a, b *view.Score) bool { return less(a.Steps.Year, b.Steps.Year) })
+			return func(a, b *view.Score) bool { return less(a.Steps.Year, b.Steps.Year) }
 		},
 	}
 }
@@ -86,16 +86,16 @@ func failoverGoal() goal {
 		needsLeader:    true,
 		result: func(s *view.Score) view.Value {
 			c := s.CellUnder(scorecard.Crash)
-			if c.NoLeader || c.Lost.Estimate > 0 {
+			if c.Lost.Estimate > 0 {
 				return view.Absent(metric.NotApplicable)
 			}
 			return c.Outage
 		},
-		best: func(rivals []view.Score) []string {
-			return unbeaten(rivals, func(a, b *view.Score) bool {
+		ranking: func([]view.Score) func(a, b *view.Score) bool {
+			return func(a, b *view.Score) bool {
 				isA := func(column int) bool { return b.Faults.Columns[column].Name == a.Name }
 				return slices.ContainsFunc(b.CellUnder(scorecard.Crash).WorseThan, isA)
-			})
+			}
 		},
 	}
 }
@@ -111,7 +111,7 @@ func throughputGoal(c *scorecard.Card) goal {
 		return y
 	}
 	return goal{
-		name:         "Measured throughput",
+		name:         "Requests/s, one machine",
 		moreIsBetter: true,
 		result: func(s *view.Score) view.Value {
 			if y := inRounds(s); y.Throughput > 0 && !s.Facts().Implementation.OwnFiles { // own files pay for real fsyncs
@@ -119,73 +119,56 @@ func throughputGoal(c *scorecard.Card) goal {
 			}
 			return view.Absent(metric.NotMeasured)
 		},
-		best: func(rivals []view.Score) []string {
-			var systems []rounds.System
-			for i := range rivals {
-				systems = append(systems, inRounds(&rivals[i]))
-			}
-			return fastestSystems(systems)
+		ranking: func([]view.Score) func(a, b *view.Score) bool {
+			return func(a, b *view.Score) bool { return slices.Contains(inRounds(b).SlowerThan, a.Name) }
 		},
 	}
 }
 
-// fastestSystems returns those of the systems that none of them beats, and those that tie with all such systems.
-func fastestSystems(systems []rounds.System) (fastest []string) {
-	competes := func(name string) bool {
-		return slices.ContainsFunc(systems, func(y rounds.System) bool { return y.Name == name })
+func (g goal) clearlyBeats(a, b *view.Score) bool {
+	x, y := g.result(a), g.result(b)
+	switch {
+	case !y.Present(): // it is overloaded
+		return x.Present()
+	case g.moreIsBetter:
+		y.Censored = false // it reached no more with the clients that all systems had
+		return view.ClearlyBelow(y, x)
 	}
-	var unbeaten []string
-	for _, y := range systems {
-		beatsOne := slices.ContainsFunc(systems, func(o rounds.System) bool { return slices.Contains(o.SlowerThan, y.Name) })
-		ranked := beatsOne || slices.ContainsFunc(y.TiesWith, competes)
-		if ranked && !slices.ContainsFunc(y.SlowerThan, competes) {
-			unbeaten = append(unbeaten, y.Name)
-		}
-	}
-	for _, y := range systems {
-		noTie := func(name string) bool { return !slices.Contains(y.TiesWith, name) }
-		tiesWithAll := len(unbeaten) > 0 && !slices.ContainsFunc(unbeaten, noTie)
-		if tiesWithAll || slices.Contains(unbeaten, y.Name) {
-			fastest = append(fastest, y.Name)
-		}
-	}
-	return fastest
+	return view.ClearlyBelow(x, y)
 }
 
-func unbeaten(rivals []view.Score, beats func(a, b *view.Score) bool) (names []string) {
-	for i := range rivals {
-		if !slices.ContainsFunc(rivals, func(other view.Score) bool { return beats(&other, &rivals[i]) }) {
-			names = append(names, rivals[i].Name)
+// winners returns the fewest of the sorted rivals that each beat all the others. Those may be none.
+func (g goal) winners(rivals []view.Score) (chosen, others []view.Score) {
+	beats := g.clearlyBeats
+	if g.ranking != nil {
+		beats = g.ranking(rivals)
+	}
+	for n := 1; n < len(rivals); n++ {
+		tiesWithAnother := func(a view.Score) bool {
+			return slices.ContainsFunc(rivals[n:], func(b view.Score) bool { return !beats(&a, &b) })
+		}
+		if !slices.ContainsFunc(rivals[:n], tiesWithAnother) {
+			return rivals[:n], rivals[n:]
 		}
 	}
-	return names
+	return rivals, nil
 }
 
-func (g goal) winners(rivals []view.Score) []string {
-	if g.best != nil {
-		return g.best(rivals)
-	}
-	return unbeaten(rivals, func(a, b *view.Score) bool {
-		x, y := g.result(a), g.result(b)
-		switch {
-		case y.Missing == metric.Overloaded && !y.Present():
-			return x.Present()
-		case g.moreIsBetter:
-			y.Censored = false // it reached no more with the clients that all systems had
-			return view.ClearlyBelow(y, x)
-		}
-		return view.ClearlyBelow(x, y)
+// eligible returns the systems of a class to which the goal applies.
+func (g goal) eligible(class []view.Score) []view.Score {
+	someReplicated := slices.ContainsFunc(class, func(s view.Score) bool { return s.Replicated() })
+	return slices.DeleteFunc(slices.Clone(class), func(s view.Score) bool {
+		doesLess := someReplicated && !s.Replicated() && !g.anyReplication
+		return doesLess || g.needsLeader && s.CellUnder(scorecard.Crash).NoLeader
 	})
 }
 
-// rivalsIn returns the systems that compete for the goal, from the best result to the worst.
-func (g goal) rivalsIn(class []view.Score) []view.Score {
-	someReplicated := slices.ContainsFunc(class, func(s view.Score) bool { return s.Replicated() })
-	rivals := slices.DeleteFunc(slices.Clone(class), func(s view.Score) bool {
+// rivalsIn returns those of the systems that passed and have a valid result, from the best result to the worst.
+func (g goal) rivalsIn(eligible []view.Score) []view.Score {
+	rivals := slices.DeleteFunc(slices.Clone(eligible), func(s view.Score) bool {
 		v := g.result(&s)
 		measured := v.Present() && v.Validity.Status == view.Valid || v.Missing == metric.Overloaded
-		doesLess := someReplicated && !s.Replicated() && !g.anyReplication
-		return !measured || doesLess || s.Verdict != analysis.VerdictOK
+		return !measured || s.Verdict != analysis.VerdictOK
 	})
 	rank := func(s *view.Score) float64 {
 		switch v := g.result(s); {
@@ -206,6 +189,9 @@ func (g goal) cellOf(s *view.Score) Cell {
 		return g.cell(s)
 	}
 	v := g.result(s)
-	v.Resolution = 0 // the table from which it comes states the accuracy
+	v.Resolution = 0                // the table from which it comes states the accuracy
+	if v.Unit == metric.PerSecond { // the name of the goal has it
+		v.Unit = metric.Plain
+	}
 	return value(v)
 }

@@ -35,20 +35,23 @@ func (k scoreKind) table(title string, columns ...scoreColumn) Table {
 
 // overview has the main results of each system.
 func (k scoreKind) overview() Table {
-	crash := scoreColumn{"outage if leader crashes", func(s *view.Score) view.Value { return s.CellUnder(scorecard.Crash).Outage }}
+	crash := scoreColumn{"leader crash", func(s *view.Score) view.Value { return s.CellUnder(scorecard.Crash).Outage }}
 	regions := scoreColumn{"p50 in 3 regions", func(s *view.Score) view.Value { return s.RegionP50 }}
 	columns := []scoreColumn{
 		crash,
-		{"hot key: follower crashes", func(s *view.Score) view.Value { return s.Contention.FollowerCrash }},
+		{"follower crash, hot key", func(s *view.Score) view.Value { return s.Contention.FollowerCrash }},
 		regions,
-		{"hot key: p50", func(s *view.Score) view.Value { return s.Contention.P50 }},
+		{"p50, hot key", func(s *view.Score) view.Value { return s.Contention.P50 }},
 	}
 	if k.commit {
 		columns = []scoreColumn{crash, regions, {"commits on few accounts", func(s *view.Score) view.Value { return s.Contention.FewAccounts }}}
 	}
-	t := k.table("Overview of "+k.operation+"s", columns...)
+	t := k.table("Outages and latency of "+k.operation+"s", columns...)
 	t.Inline = false // the columns then fit a terminal
 	for i := range t.Rows {
+		for _, c := range t.Rows[i][1:] {
+			c.Value.Resolution = 0 // the tables from which the values come state the accuracy
+		}
 		t.Rows[i] = slices.Insert(t.Rows[i], 1, yearCell(&k.scores[i]))
 		t.noteIsolation(&k.scores[i])
 		if p := k.scores[i].Steps.Year; p != nil && p.Expectation().Extrapolated {

@@ -11,6 +11,7 @@ import (
 // system in every phase.
 const (
 	idleRate      = "load.rate=0.0973" // one request, because a trial needs some load
+	idleWarmup    = "warmup=15s"       // it has a request too, which sends what a protocol has deferred since the preload
 	lowRate       = "load.rate=97.3"   // as in the scenario scorecard-cost
 	contendedRate = "load.rate=300.3"
 	everyNode     = "load.policy=round-robin"
@@ -50,7 +51,7 @@ func (p *scorePlanner) faultlessSteps() []faultlessStep {
 		modeled = append(modeled, everyNode, "workload.keys=20000", "workload.preload=off")
 	}
 	return []faultlessStep{
-		{name: scorecard.IdleStep, applies: affordable && p.InProcess, defaults: settled, defining: []string{idleRate}},
+		{name: scorecard.IdleStep, applies: affordable && p.InProcess, defining: []string{idleRate, idleWarmup}},
 		{name: scorecard.CostStep, applies: affordable, defaults: settled},
 		{name: scorecard.ReadStep, applies: affordable, defaults: settled, defining: []string{onlyReads}},
 		{name: scorecard.RegionStep, applies: affordable, defining: inRegions()},

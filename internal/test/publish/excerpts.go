@@ -20,8 +20,8 @@ func excerpts() []excerpt {
 	type tables = []func(*report) table
 	return []excerpt{
 		{"docs/guides/scorecard.md", "scorecard", tables{
-			titled("What to choose among consensus protocols"), titled("Overview of writes"), capacityAndCost("write"),
-			titled("What to choose among commit protocols"), titled("Overview of transactions"), capacityAndCost("transaction"),
+			titled("What to choose among consensus protocols"), titled("Outages and latency of writes"), capacityAndCost("write"),
+			titled("What to choose among commit protocols"), titled("Outages and latency of transactions"), capacityAndCost("transaction"),
 		}},
 		{"docs/failover-table.md", failoverPart, tables{failover, anomalies}},
 		{"docs/failover-table.md", degradedPart, tables{downtimes}},
