@@ -26,6 +26,7 @@ func excerpts() []excerpt {
 		{"docs/failover-table.md", failoverPart, tables{failover, anomalies}},
 		{"docs/failover-table.md", degradedPart, tables{downtimes}},
 		{"docs/failover-table.md", "power-loss", tables{powerLoss}},
+		{"docs/guides/choose-a-lease.md", "leases", tables{leases}},
 		{"docs/performance.md", "peers", tables{peers}},
 		{"docs/load.md", "balance", tables{balance}},
 		{"docs/protocols.md", "literature", tables{literature}},
@@ -109,6 +110,39 @@ func powerLoss(r *report) table {
 	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return cells["system"] == "patroni-pinned" })
 	return t
 }
+
+// leases has a column for each server and lease, and a row for each fault and for its side effects.
+func leases(r *report) table {
+	all := r.table("Faults")
+	t := table{columns: []column{{heading: "write downtime under"}}, notes: all.notes}
+	set := func(name, system, cell string) {
+		i := slices.IndexFunc(t.rows, func(cells row) bool { return cells[t.columns[0].heading] == name })
+		if i < 0 {
+			i = len(t.rows)
+			t.rows = append(t.rows, row{t.columns[0].heading: name})
+		}
+		t.rows[i][system] = estimatePattern.FindString(cell)
+	}
+	for _, cells := range all.rows {
+		fault, system := cells["fault"], cells["system"]
+		if c := (column{heading: system, right: true}); !slices.Contains(t.columns, c) {
+			t.columns = append(t.columns, c)
+		}
+		set(fault, system, cells["write downtime"])
+		for _, effect := range []string{"needless handovers", "two holders"} {
+			occurred := func(other row) bool {
+				return other["fault"] == fault && other[effect] != "0" && other[effect] != "0 ms"
+			}
+			if slices.ContainsFunc(all.rows, occurred) {
+				set(fault+": "+effect, system, cells[effect])
+			}
+		}
+	}
+	return t
+}
+
+// estimatePattern matches a cell up to its confidence interval.
+var estimatePattern = regexp.MustCompile(`^[^(]*[^( ]`)
 
 // peers has each closed loop with only one number of sessions.
 func peers(r *report) table {
