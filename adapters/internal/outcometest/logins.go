@@ -32,11 +32,11 @@ const (
 
 // RunLogins checks that a client does not blame the server for requests that it never sent, and that it still
 // reports a server to which no connection works. During the admissions in waits, a request must wait for an established
-// connection.
-func RunLogins(t *testing.T, c Client, waits []Admission) {
+// connection. If a server that has received the request makes the login, its timeout is loginTimeout, and otherwise 0.
+func RunLogins(t *testing.T, c Client, waits []Admission, loginTimeout time.Duration) {
 	place := nodetest.New(t, Node).Places()[0]
 	g := startGate(t, place.ClientAt(c.Port), net.JoinHostPort(c.Server, c.Port), nil)
-	g.check(t, c.Open(t, place), waits)
+	g.check(t, c.Open(t, place), waits, loginTimeout)
 }
 
 // RunHandshakes is like [RunLogins] for a protocol whose only login is a TLS handshake, which the proxy performs. open
@@ -49,10 +49,10 @@ func RunHandshakes(t *testing.T, server, port string, open func(t *testing.T, at
 		t.Fatal(err)
 	}
 	g := startGate(t, place.ClientAt(port), net.JoinHostPort(server, port), &tls.Config{Certificates: []tls.Certificate{certificate}})
-	g.check(t, open(t, place, files.CA), []Admission{Hang})
+	g.check(t, open(t, place, files.CA), []Admission{Hang}, 0)
 }
 
-func (g *gate) check(t *testing.T, instance Instance, waits []Admission) {
+func (g *gate) check(t *testing.T, instance Instance, waits []Admission, loginTimeout time.Duration) {
 	defer instance.Close()
 	defer g.admit(admitted) // so that Close does not wait for a login
 	write := func(key uint64, timeout time.Duration) error {
@@ -77,7 +77,7 @@ func (g *gate) check(t *testing.T, instance Instance, waits []Admission) {
 		g.cut()
 		// Until the client notices, it may send requests on the connections that were cut.
 		livetest.Await(t, fmt.Sprint("a rejection while logins ", logins), func() error {
-			err := write(0, pause)
+			err := write(0, loginTimeout+pause)
 			if err == nil {
 				t.Fatalf("a write succeeded without a connection, while logins %s", logins)
 			}

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"nines/adapters/host"
 	"nines/adapters/internal/outcometest"
@@ -23,7 +24,11 @@ func testLogins(t *testing.T, name string, c outcometest.Client) {
 	if strings.Contains(name, "-application") || name == "pg2pc-started-coordinator" {
 		waits = nil // the library's own pool is a part of the system under test
 	}
-	outcometest.RunLogins(t, c, waits)
+	var loginTimeout time.Duration
+	if name == "pg2pc-started-coordinator" {
+		loginTimeout = 2 * time.Second // of a transaction; until then, the client cannot know its outcome
+	}
+	outcometest.RunLogins(t, c, waits, loginTimeout)
 }
 
 // hasLogin is false for the clients that send a request as soon as the server has accepted the connection. A driver's

@@ -174,9 +174,11 @@ func TestEveryEpisodeMeetsThePlacedLeader(t *testing.T) {
 
 func TestImplementationIsRecorded(t *testing.T) {
 	for system, want := range map[string]string{
-		"etcdraft":                         "{library [async=false] false}",
-		"{system: etcdraft, async: false}": "{library [] false}",
-		"paxos":                            "{reference [] false}",
+		"etcdraft":                           "{library [async=false] false []}",
+		"{system: etcdraft, async: false}":   "{library [] false []}",
+		"paxos":                              "{reference [] false []}",
+		"percolator":                         "{reference [] false [no leases]}",
+		"{system: percolator, reads: lease}": "{reference [] false []}",
 	} {
 		if got := fmt.Sprint(specOf(t, system, "").Facts().Implementation); got != want {
 			t.Errorf("%s: %s, want %s", system, got, want)
