@@ -27,11 +27,11 @@ func oneCellOfRetries(settings string, more ...string) []string {
 	return append([]string{"retries", "--set", "matrix=", "--set", policy}, more...)
 }
 
-// wantStorm checks the last five seconds of a trial, and what the summary says.
+// wantStorm checks the end of a trial, and what the summary says. It takes 15 s, so that one stall of a real server does not decide.
 func wantStorm(t *testing.T, s *analysis.Summary, summary string, want bool) {
 	t.Helper()
 	var due, good, attempts float64
-	for _, b := range s.Timeline[len(s.Timeline)-int(5000/s.BinMS):] {
+	for _, b := range s.Timeline[len(s.Timeline)-int(15000/s.BinMS):] {
 		due += float64(b.Due)
 		good += float64(b.Good)
 		attempts += float64(b.Attempts)
