@@ -137,7 +137,7 @@ func (g goal) clearlyBeats(a, b *view.Score) bool {
 	return view.ClearlyBelow(x, y)
 }
 
-// winners returns the fewest of the sorted rivals that each beat all the others. Those may be none.
+// winners returns the fewest of the sorted rivals that each beat all the others. Without such a split, all are chosen.
 func (g goal) winners(rivals []view.Score) (chosen, others []view.Score) {
 	beats := g.clearlyBeats
 	if g.ranking != nil {
