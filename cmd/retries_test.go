@@ -11,14 +11,18 @@ import (
 	"nines/internal/run/assembly"
 )
 
-// stormPolicies differ in whether they keep a system down after the same trigger.
-var stormPolicies = []struct {
+type stormPolicy struct {
 	name, settings string
 	staysDown      bool
-}{
-	{"one attempt", "tries=1", false},
-	{"four attempts", "tries=4, budget=none", true},
-	{"a budget", "tries=4, budget=10%", false},
+}
+
+// stormPolicies differ in whether they keep a system down after the same trigger.
+func stormPolicies(tries int) []stormPolicy {
+	return []stormPolicy{
+		{"one attempt", "tries=1", false},
+		{"plain retries", fmt.Sprintf("tries=%d, budget=none", tries), true},
+		{"a budget", fmt.Sprintf("tries=%d, budget=10%%", tries), false},
+	}
 }
 
 // oneCellOfRetries returns the arguments that reduce the scenario retries to its longest trigger, with one policy.
@@ -52,7 +56,7 @@ func wantStorm(t *testing.T, s *analysis.Summary, summary string, want bool) {
 }
 
 func TestRetryStormInVirtualTime(t *testing.T) {
-	for _, p := range stormPolicies {
+	for _, p := range stormPolicies(4) {
 		t.Run(p.name, func(t *testing.T) {
 			t.Parallel()
 			scenario := effective(t, flags(t, oneCellOfRetries(p.settings)...))
@@ -65,11 +69,17 @@ func TestRetryStormInVirtualTime(t *testing.T) {
 	}
 }
 
-// From the trigger on, the load is 60% of what etcd can serve with its CPU quota on this machine. One attempt per request
-// then leaves room to catch up, and four are too many even for the larger batches of a backlog. Before that the load is
-// low, so that a stall of the machine cannot start the storm. The quota is so small that a busy machine can provide it.
+// From the trigger on, the load is 35% of what etcd can serve with its CPU quota on this machine. One attempt per request
+// then leaves room to catch up, and eight are too many even for the larger batches of a backlog. Both margins are wide,
+// because that capacity varies by 40% between runs. Before the trigger the load is lower, so that a stall of the machine
+// cannot start the storm.
+//
+// The test does not run in parallel with others. Servers have a lower priority than tests, so a test that keeps the CPUs
+// busy would deny etcd even this quota, and so be a second trigger.
 func TestRetryStormOnEtcd(t *testing.T) {
-	clitest.Slow(t)
+	if testing.Short() {
+		t.Skip("too slow for -short: runs four trials of etcd")
+	}
 	needsSystem(t, "etcd")
 	run := func(t *testing.T, settings string, more ...string) (*analysis.Summary, string) {
 		dir := filepath.Join(t.TempDir(), "run")
@@ -80,8 +90,8 @@ func TestRetryStormOnEtcd(t *testing.T) {
 	}
 	peak, _ := run(t, "tries=1", "--duration", "6s", "--set", "faults=[]", "--set", "load={arrivals: closed, sessions: 512, policy: leader}")
 	t.Logf("etcd serves %.0f writes per second", peak.Throughput)
-	load := fmt.Sprintf("load.schedule=[{at: 0s, rate: %.0f}, {at: 5s, rate: %.0f}]", 0.15*peak.Throughput, 0.6*peak.Throughput)
-	for _, p := range stormPolicies {
+	load := fmt.Sprintf("load.schedule=[{at: 0s, rate: %.0f}, {at: 5s, rate: %.0f}]", 0.15*peak.Throughput, 0.35*peak.Throughput)
+	for _, p := range stormPolicies(8) {
 		t.Run(p.name, func(t *testing.T) {
 			t.Parallel()
 			s, summary := run(t, p.settings, "--duration", "35s", "--set", load, "--set", "load.rate=")
