@@ -164,10 +164,17 @@ func (m *Meter) minSilence(p pause) time.Duration {
 // A silence without failures needs only two periods, in which every node has held a probe for a whole period. A trial
 // that knows its faults counts those too, so that the downtime of a slow system depends less on the probe rate.
 func (m *Meter) longEnough(p pause, length time.Duration) bool {
-	if m.minSilence(p) > 0 && len(m.Faults) > 0 {
+	if m.minSilence(p) > 0 && len(m.Faults) > 0 && !m.explainedBySchedule(p) {
 		return length+m.Step > max(Factor*max(p.ordinary, m.Step), 2*m.Period)
 	}
 	return length > m.Rule.floor(p.ordinary) && length >= m.MinLength
+}
+
+// explainedBySchedule reports whether one node may have served reads, or writes, throughout a silence. Its probes
+// alternate, so those that succeed are then sent two periods apart, and all others may hang without failing.
+func (m *Meter) explainedBySchedule(p pause) bool {
+	spacing := p.resumed - p.latest.From
+	return (spacing - 2*m.Period).Abs() < m.Step/2
 }
 
 // judge returns the gap of a pause. If a blind spot hides a part of it, it also returns the outages in the
