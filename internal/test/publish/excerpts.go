@@ -23,7 +23,7 @@ func excerpts() []excerpt {
 			titled("What to choose among consensus protocols"), titled("Outages and latency of writes"), capacityAndCost("write"),
 			titled("What to choose among commit protocols"), titled("Outages and latency of transactions"), capacityAndCost("transaction"),
 		}},
-		{"docs/failover-table.md", failoverPart, tables{failover, anomalies}},
+		{"docs/failover-table.md", failoverPart, tables{failover, redundancy, anomalies}},
 		{"docs/failover-table.md", degradedPart, tables{downtimes}},
 		{"docs/failover-table.md", "power-loss", tables{powerLoss}},
 		{"docs/guides/choose-a-lease.md", "leases", tables{leases}},
@@ -95,6 +95,19 @@ func withoutIdleInterval(cell string) string {
 	return m[1]
 }
 
+// redundancy has the time without full redundancy, and its part after healing, with a column for each fault that takes a
+// replica away.
+func redundancy(r *report) table {
+	all := r.table("Redundancy, and requests during the catch-up")
+	t := table{columns: []column{{heading: "system"}}, notes: all.notes}
+	for _, cells := range all.rows {
+		if !strings.HasPrefix(cells["fault"], "transfer-leader") {
+			t.set(cells["system"], cells["fault"], cells["without full redundancy"]+" ("+cells["catch-up after healing"]+")")
+		}
+	}
+	return t
+}
+
 // anomalies has those of an isolated leader, which can go on serving. The lost writes are in the failover table.
 func anomalies(r *report) table {
 	const fault = "isolate(leader)"
@@ -115,26 +128,15 @@ func powerLoss(r *report) table {
 func leases(r *report) table {
 	all := r.table("Faults")
 	t := table{columns: []column{{heading: "write downtime under"}}, notes: all.notes}
-	set := func(name, system, cell string) {
-		i := slices.IndexFunc(t.rows, func(cells row) bool { return cells[t.columns[0].heading] == name })
-		if i < 0 {
-			i = len(t.rows)
-			t.rows = append(t.rows, row{t.columns[0].heading: name})
-		}
-		t.rows[i][system] = estimatePattern.FindString(cell)
-	}
 	for _, cells := range all.rows {
 		fault, system := cells["fault"], cells["system"]
-		if c := (column{heading: system, right: true}); !slices.Contains(t.columns, c) {
-			t.columns = append(t.columns, c)
-		}
-		set(fault, system, cells["write downtime"])
+		t.set(fault, system, estimatePattern.FindString(cells["write downtime"]))
 		for _, effect := range []string{"needless handovers", "two holders"} {
 			occurred := func(other row) bool {
 				return other["fault"] == fault && other[effect] != "0" && other[effect] != "0 ms"
 			}
 			if slices.ContainsFunc(all.rows, occurred) {
-				set(fault+": "+effect, system, cells[effect])
+				t.set(fault+": "+effect, system, estimatePattern.FindString(cells[effect]))
 			}
 		}
 	}

@@ -72,6 +72,20 @@ func (t *table) addLine(line string) {
 	}
 }
 
+// set fills a cell in the row whose first cell is name. It adds the row and the column if they are new.
+func (t *table) set(name, heading, cell string) {
+	if c := (column{heading: heading, right: true}); !slices.Contains(t.columns, c) {
+		t.columns = append(t.columns, c)
+	}
+	first := t.columns[0].name()
+	i := slices.IndexFunc(t.rows, func(cells row) bool { return cells[first] == name })
+	if i < 0 {
+		i = len(t.rows)
+		t.rows = append(t.rows, row{first: name})
+	}
+	t.rows[i][heading] = cell
+}
+
 // table returns a copy of a table with the named columns, or with all if none is named.
 func (r *report) table(title string, columns ...string) table {
 	i := slices.IndexFunc(r.tables, func(t *table) bool { return t.title == title })
