@@ -2,6 +2,14 @@
 """Recounts the write downtime and the good requests of a trial. docs/measurement.md states the rule.
 
 usage: nines export TRIAL | python3 recount.py [DEADLINE_MS]
+
+It takes the differences between the successful probes' done_ms, and between their sent_ms if a probe failed in between.
+It keeps those above the floor, subtracts the usual spacing of the probes from each, adds the outages of the workload,
+and counts overlaps once.
+
+For a sharded system, keep only the rows of one shard. The script ignores elections, lost writes, isolated shards,
+unobserved time, routes and transactions. For a short baseline, nines uses a lower estimate of the ordinary pause: see
+internal/measurement/outage/ordinary.go.
 """
 import csv
 import statistics

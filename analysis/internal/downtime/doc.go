@@ -3,8 +3,8 @@
 //
 // # Outages of the workload
 //
-// docs/measurement.md states the rule. An outage of the workload needs enough requests that failed, or took 100 ms
-// longer than usual:
+// docs/measurement.md states the rule. An outage of the workload begins with the first request that it affects, and
+// needs enough requests that failed, or took 100 ms longer than usual:
 //
 //   - Chance must explain them with a probability below one in a billion, given the failures just before and after.
 //     That takes 7 requests in a healthy service, and 30 if half of all requests fail anyway. In a closed loop, two
