@@ -103,6 +103,7 @@ func (m *Meter) responded(id int, p Probe) {
 	if p.Done-m.responses.last > m.Noticeable() {
 		silence := m.silence(id, p)
 		m.responses.pauses = append(m.responses.pauses, silence)
+		m.markScheduled()
 		if m.mayBeOutage(silence) {
 			m.lastSilence = silence
 		}

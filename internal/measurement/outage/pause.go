@@ -15,8 +15,9 @@ type pause struct {
 	idle       time.Duration // the time at its end in which no request was observing the service
 
 	// For a pause between responses:
-	latest   Outage        // when the success that was sent last before it was in flight
-	expected time.Duration // the latency of the successes around it
+	latest    Outage        // when the success that was sent last before it was in flight
+	expected  time.Duration // the latency of the successes around it
+	scheduled bool          // see [Meter.markScheduled]
 }
 
 // span returns when the pause shows in the responses. Send times are delayed by the usual latency, so that
@@ -164,17 +165,33 @@ func (m *Meter) minSilence(p pause) time.Duration {
 // A silence without failures needs only two periods, in which every node has held a probe for a whole period. A trial
 // that knows its faults counts those too, so that the downtime of a slow system depends less on the probe rate.
 func (m *Meter) longEnough(p pause, length time.Duration) bool {
-	if m.minSilence(p) > 0 && len(m.Faults) > 0 && !m.explainedBySchedule(p) {
+	if m.minSilence(p) > 0 && len(m.Faults) > 0 && !p.scheduled {
 		return length+m.Step > max(Factor*max(p.ordinary, m.Step), 2*m.Period)
 	}
 	return length > m.Rule.floor(p.ordinary) && length >= m.MinLength
 }
 
-// explainedBySchedule reports whether one node may have served reads, or writes, throughout a silence. Its probes
-// alternate, so those that succeed are then sent two periods apart, and all others may hang without failing.
-func (m *Meter) explainedBySchedule(p pause) bool {
+// markScheduled marks the latest two silences if the schedule of the probes explains them. A node's probes alternate
+// between reads and writes. While one node serves one kind and all other probes hang, a success therefore follows
+// every two periods. A single such silence is no evidence of that.
+func (m *Meter) markScheduled() {
+	n := len(m.responses.pauses)
+	if n < 2 {
+		return
+	}
+	earlier, later := &m.responses.pauses[n-2], &m.responses.pauses[n-1]
+	if earlier.To == later.From && m.endsOnSchedule(earlier) && m.endsOnSchedule(later) {
+		earlier.scheduled = true
+		later.scheduled = true
+	}
+}
+
+// endsOnSchedule reports whether a silence ends with a probe that was sent two periods after the last success, and did
+// not wait.
+func (m *Meter) endsOnSchedule(p *pause) bool {
 	spacing := p.resumed - p.latest.From
-	return (spacing - 2*m.Period).Abs() < m.Step/2
+	waited := p.To-p.resumed >= m.Period
+	return (spacing-2*m.Period).Abs() < m.Step/2 && !waited
 }
 
 // judge returns the gap of a pause. If a blind spot hides a part of it, it also returns the outages in the
