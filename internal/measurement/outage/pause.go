@@ -164,6 +164,7 @@ func (m *Meter) minSilence(p pause) time.Duration {
 // The floor is at least three periods, because while only one node serves, two failed probes make such a pause.
 // A silence without failures needs only two periods, in which every node has held a probe for a whole period. A trial
 // that knows its faults counts those too, so that the downtime of a slow system depends less on the probe rate.
+// A silence that the schedule of the probes explains still needs three.
 func (m *Meter) longEnough(p pause, length time.Duration) bool {
 	if m.minSilence(p) > 0 && len(m.Faults) > 0 && !p.scheduled {
 		return length+m.Step > max(Factor*max(p.ordinary, m.Step), 2*m.Period)

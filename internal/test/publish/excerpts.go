@@ -165,18 +165,14 @@ func peers(r *report) table {
 func balance(r *report) table {
 	all := r.table("Load-balancing policies under each fault: paxos")
 	t := table{columns: []column{{heading: "policy"}}}
-	for _, policy := range []string{"round-robin", "two-choices", "round-robin + retry", "round-robin + retry(budget=50%)"} {
+	shown := []string{"round-robin", "two-choices", "round-robin + retry", "round-robin + retry(budget=50%)"}
+	for _, policy := range shown {
 		t.rows = append(t.rows, row{"policy": policy})
 	}
 	for _, cells := range all.rows {
-		i := slices.IndexFunc(t.rows, func(shown row) bool { return shown["policy"] == cells["policy"] })
-		if i < 0 || cells["fault"] == "no fault" {
-			continue
+		if slices.Contains(shown, cells["policy"]) && cells["fault"] != "no fault" {
+			t.set(cells["policy"], cells["fault"], cells["good requests"])
 		}
-		if i == 0 {
-			t.columns = append(t.columns, column{heading: cells["fault"], right: true})
-		}
-		t.rows[i][cells["fault"]] = cells["good requests"]
 	}
 	return t
 }
