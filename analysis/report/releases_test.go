@@ -40,8 +40,11 @@ var corrected = map[string]string{
 	// On a noisy machine, pauses of about 50 ms are below the floor. The longest outage must stay.
 	"81cd49f/realtime": shortPauses,
 	"f96929b/realtime": shortPauses + `|outcome.after_ms: 1747\.`,
-	// A baseline that is slow, but has no outage, only gets a warning.
-	"f96929b/servers": `healthy baseline.pass: true`,
+	// A baseline that is slow, but has no outage, only gets a warning. Three lost writes were SLO outages of their node,
+	// although it served the reads between them.
+	"f96929b/servers": `healthy baseline.pass: true|redis-1/.*by_node\[0\]\.slo\.total_ms: 2200\.`,
+	// Each round of writes was an SLO outage of two shards that served reads.
+	"a8b8f981/transactions": `percolator-1/.*by_shard\.s[23]\.(out_)?slo\.total_ms: 0,`,
 	// A fault was called unharmed although it was active during the next fault's outage.
 	"67eee934/search/broken-vote/allowed-no-progress/run": `episodes\[0\]\.outcome\.ending: out until healed, was unharmed`,
 	// A fault that made requests late was called unharmed.

@@ -25,7 +25,7 @@ func (t *trial) nodeOutages(schedule outage.Schedule) [][]outages {
 		return nil
 	}
 	set := streamSet{
-		cadence: schedule.Node(), groups: schedule.Nodes, shards: max(1, schedule.Shards),
+		cadence: schedule.Node(), groups: schedule.Nodes, shards: max(1, schedule.Shards), alternates: t.probesAlternate(),
 		groupOf: func(s *bench.Sample) int { return int(s.Node) },
 	}
 	if !record.HasShardGroups(&t.Facts) {

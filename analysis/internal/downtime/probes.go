@@ -23,6 +23,8 @@ type probeStream struct {
 	deadline time.Duration
 	leastLag time.Duration
 	existing bool // the probes went to an existing cluster, or are those of its export
+	// alternates means that each node gets reads and writes in turn.
+	alternates bool
 	// A discounted probe is no success whatever its outcome: the write was later lost, or its shard was isolated.
 	discounted func(*bench.Sample) bool
 }
@@ -80,7 +82,7 @@ func (t *trial) probes() Probes {
 	nodes := t.nodeOutages(schedule)
 	isolated := t.isolatedShards(nodes)
 	cluster := t.measure(streamSet{
-		cadence: schedule.Cluster(), groups: 1, shards: shards, isolated: isolated,
+		cadence: schedule.Cluster(), groups: 1, shards: shards, isolated: isolated, alternates: t.probesAlternate(),
 		groupOf: func(*bench.Sample) int { return 0 },
 	})
 	const reads, writes = 0, 1
@@ -100,6 +102,20 @@ func (t *trial) probes() Probes {
 	return p
 }
 
+// probesAlternate reports whether the trial has probes of both kinds, which a read-only watch does not.
+func (t *trial) probesAlternate() bool {
+	var reads, writes bool
+	for s := range t.Probes.All {
+		isRead := record.ChangesNothing(s)
+		reads = reads || isRead
+		writes = writes || !isRead
+		if reads && writes {
+			return true
+		}
+	}
+	return false
+}
+
 // A streamSet divides the probes into groups, such as one per node, and each group by shard.
 type streamSet struct {
 	cadence        outage.Cadence
@@ -107,6 +123,7 @@ type streamSet struct {
 	groupOf        func(*bench.Sample) int
 	whole          []outages // by shard, the full outages, if they are also outages of each group
 	isolated       isolations
+	alternates     bool // see [probeStream]
 }
 
 // measure returns the outages by group and shard. It includes the probes of the warm-up, because
@@ -121,6 +138,7 @@ func (t *trial) measure(set streamSet) [][]outages {
 				probes = ofGroup.Where(func(s *bench.Sample) bool { return shard.OfProbe(s.Key) == owner })
 			}
 			st := t.newStream(set.cadence, probes, func(s *bench.Sample) bool { return t.lost(s) || set.isolated.cover(owner, s) })
+			st.alternates = set.alternates
 			var whole []outage.Gap
 			if set.whole != nil {
 				whole = set.whole[owner].found

@@ -40,7 +40,26 @@ func (st *probeStream) periodsWithoutGoodProbe(end time.Duration) []outage.Outag
 	if down {
 		upAgain(end)
 	}
+	if st.alternates {
+		return withoutScheduled(out, st.Period+least)
+	}
 	return out
+}
+
+// withoutScheduled removes the periods that result from the schedule of the probes. A cycle is the time in which each
+// node gets a read and a write. If only some of those are served, every cycle has a shorter period without a good
+// probe, although the service never stops. A single short period stays, because a real one looks the same.
+func withoutScheduled(periods []outage.Outage, cycle time.Duration) []outage.Outage {
+	var kept []outage.Outage
+	for i, o := range periods {
+		followsAnother := i > 0 && o.From-periods[i-1].To < cycle
+		precedesAnother := i+1 < len(periods) && periods[i+1].From-o.To < cycle
+		repeats := followsAnother || precedesAnother
+		if o.Length() >= cycle || !repeats {
+			kept = append(kept, o)
+		}
+	}
+	return kept
 }
 
 func includeGapsInSLO(streams ...[]outages) {

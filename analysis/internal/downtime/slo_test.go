@@ -42,6 +42,27 @@ func TestOrdinaryFailoverHasOneLength(t *testing.T) {
 	})
 }
 
+func TestServiceThatServesOneKindHasNoFullSLOOutage(t *testing.T) {
+	property.Check(t, func(t *rapid.T) {
+		h := drawService(t)
+		from := faultStart + drawDuration(t, "phase", 0, 100*msec)
+		incident := record.Period{From: from, To: from + drawDuration(t, "length", 200*msec, 8*time.Second)}
+		served := rapid.SampledFrom([]bench.Kind{bench.Read, bench.Write}).Draw(t, "served")
+		serving := uint16(rapid.IntRange(1, 3).Draw(t, "serving nodes"))
+		symptom := rapid.SampledFrom([]func(*bench.Sample){reject, timeOut}).Draw(t, "symptom")
+		h.changeProbes(incident, func(s *bench.Sample) {
+			if s.Kind != served || s.Node >= serving {
+				symptom(s)
+			}
+		})
+
+		r := analyze(h.Input)
+		if r.SLO.Total != 0 || r.Episodes[0].OutSLO.Total != 0 || r.ByNode[0].SLO.Total != 0 {
+			t.Errorf("the cluster has %+v, and its serving node %+v", r.SLO, r.ByNode[0].SLO)
+		}
+	})
+}
+
 func TestSLOOutageIsNeverShorterThanDowntime(t *testing.T) {
 	property.Check(t, func(t *rapid.T) {
 		h := drawService(t)

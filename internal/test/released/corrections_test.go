@@ -15,7 +15,7 @@ func corrections() []correction {
 	return []correction{
 		// Each part of a trial was judged as a trial. The values of injections and the exit codes were right.
 		func(c change) bool { return c.inParts && c.metric != "" && c.fault == "" },
-		// An SLO outage could be shorter than its downtime.
+		// An SLO outage could be shorter than its downtime, or count the rounds of write probes while reads were served.
 		func(c change) bool { return strings.Contains(c.metric, "slo_outage") || c.metric == "out_slo_ms" },
 		// A leader that was elected again counted as a new one.
 		func(c change) bool { return c.metric == "detect_ms" },
