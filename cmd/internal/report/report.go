@@ -27,7 +27,7 @@ func rebuild(ctx context.Context, t console.Terminal, c request) error {
 		if c.Against != "" {
 			return exit.BadInput(fmt.Errorf("--against compares one run with another, and %s is a scorecard: name one of its steps", c.Dir))
 		}
-		return scorecard.Report(ctx, t, c.Output, c.Dir)
+		return scorecard.ReportAgain(ctx, t, c.Output, c.Dir)
 	}
 	if several, err := runner.OpenSeries(c.Dir, nil); err != nil {
 		return err

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -44,6 +46,14 @@ func ReadEpisodes(dir string) (report.Other, error) {
 // other is set, the report compares the measured run with the simulated one.
 func WriteReport(run *results.Run, all []analysis.Summary, other report.Other) ([]*project.Projection, error) {
 	return writeReport(run, all, report.Beside{Against: other})
+}
+
+// RefreshReport is [WriteReport], but adds no chart files to a run that has none.
+func RefreshReport(run *results.Run, all []analysis.Summary) error {
+	_, err := os.Stat(run.Path(results.ChartsDir))
+	hasNoCharts := errors.Is(err, fs.ErrNotExist)
+	_, err = writeReport(run, all, report.Beside{NoChartFiles: hasNoCharts})
+	return err
 }
 
 func writeReport(run *results.Run, all []analysis.Summary, beside report.Beside) ([]*project.Projection, error) {

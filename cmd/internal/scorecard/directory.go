@@ -71,6 +71,31 @@ func nodeFailureRates() []byte {
 // IsDir reports whether dir is the directory of a scorecard.
 func IsDir(dir string) bool { return resultdir.IsFile(filepath.Join(dir, scorecard.File)) }
 
+// ReportAgain is [Report] after it has written the report of each step again, because another release may have written those.
+func ReportAgain(ctx context.Context, t console.Terminal, o console.Mode, dir string) error {
+	c, err := readCard(dir)
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	for i := range c.Rows {
+		r := &c.Rows[i]
+		for name := range r.Steps.ByName() {
+			if err := reportStep(ctx, filepath.Join(dir, r.System, name)); err != nil {
+				return err
+			}
+		}
+	}
+	return Report(ctx, t, o, dir)
+}
+
+func reportStep(ctx context.Context, dir string) error {
+	run, trials, err := openStep(ctx, dir)
+	if err != nil || len(trials) == 0 {
+		return err
+	}
+	return resultdir.RefreshReport(run, trials)
+}
+
 // Report builds the scorecard in dir from the files of its steps, prints it, and returns its exit status.
 func Report(ctx context.Context, t console.Terminal, o console.Mode, dir string) error {
 	c, err := readScorecard(ctx, dir)
@@ -170,19 +195,12 @@ func readScorecard(ctx context.Context, dir string) (*scorecard.Card, error) {
 
 func readSteps(ctx context.Context, dir string, s *scorecard.Steps) error {
 	for name, step := range s.ByName() {
-		if _, err := os.Stat(filepath.Join(dir, name, results.ManifestFile)); errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-		run, err := results.Open(filepath.Join(dir, name))
-		if err != nil {
-			return exit.BadInput(err)
-		}
-		if len(run.TrialDirs()) == 0 {
-			continue
-		}
-		trials, err := resultdir.SummarizeAll(ctx, run.TrialDirs())
+		run, trials, err := openStep(ctx, filepath.Join(dir, name))
 		if err != nil {
 			return err
+		}
+		if len(trials) == 0 {
+			continue
 		}
 		m := run.Manifest()
 		if m.Ended == nil {
@@ -201,6 +219,19 @@ func readSteps(ctx context.Context, dir string, s *scorecard.Steps) error {
 		}
 	}
 	return nil
+}
+
+// openStep summarizes the complete trials of a step. A step that has not started has none.
+func openStep(ctx context.Context, dir string) (*results.Run, []analysis.Summary, error) {
+	if _, err := os.Stat(filepath.Join(dir, results.ManifestFile)); errors.Is(err, fs.ErrNotExist) {
+		return nil, nil, nil
+	}
+	run, err := results.Open(dir)
+	if err != nil {
+		return nil, nil, exit.BadInput(err)
+	}
+	trials, err := resultdir.SummarizeAll(ctx, run.TrialDirs())
+	return run, trials, err
 }
 
 // projectScorecard projects each system as nines project does with the scorecard's rates.
