@@ -48,12 +48,27 @@ func WriteReport(run *results.Run, all []analysis.Summary, other report.Other) (
 	return writeReport(run, all, report.Beside{Against: other})
 }
 
-// RefreshReport is [WriteReport], but adds no chart files to a run that has none.
+// RefreshReport is [WriteReport] for a run whose report is outdated. It adds no chart files to a run that has none.
 func RefreshReport(run *results.Run, all []analysis.Summary) error {
+	if reportIsCurrent(run) {
+		return nil
+	}
 	_, err := os.Stat(run.Path(results.ChartsDir))
 	hasNoCharts := errors.Is(err, fs.ErrNotExist)
 	_, err = writeReport(run, all, report.Beside{NoChartFiles: hasNoCharts})
 	return err
+}
+
+// reportIsCurrent reports whether no trial was analyzed after the page, which is the last file of a report.
+func reportIsCurrent(run *results.Run) bool {
+	page, err := os.Stat(run.Path(results.ReportFile))
+	if err != nil {
+		return false
+	}
+	return !slices.ContainsFunc(run.TrialDirs(), func(dir string) bool {
+		summary, err := os.Stat(filepath.Join(dir, results.TrialSummaryFile))
+		return err != nil || summary.ModTime().After(page.ModTime())
+	})
 }
 
 func writeReport(run *results.Run, all []analysis.Summary, beside report.Beside) ([]*project.Projection, error) {

@@ -71,7 +71,7 @@ func nodeFailureRates() []byte {
 // IsDir reports whether dir is the directory of a scorecard.
 func IsDir(dir string) bool { return resultdir.IsFile(filepath.Join(dir, scorecard.File)) }
 
-// ReportAgain is [Report] after it has written the report of each step again, because another release may have written those.
+// ReportAgain is [Report] after it has updated the report of each step, which another build may have analyzed differently.
 func ReportAgain(ctx context.Context, t console.Terminal, o console.Mode, dir string) error {
 	c, err := readCard(dir)
 	if err != nil {
