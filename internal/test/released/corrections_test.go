@@ -19,7 +19,7 @@ func corrections() []correction {
 		func(c change) bool { return strings.Contains(c.metric, "slo_outage") || c.metric == "out_slo_ms" },
 		// A leader that was elected again counted as a new one.
 		func(c change) bool { return c.metric == "detect_ms" },
-		// An outage that only the workload saw was no downtime.
+		// An outage that only the workload saw was no downtime, but part of a partial outage.
 		func(c change) bool { return c.workloadOutage && c.derivesFromOutages() },
 		// A bound on downtime passed although the probes had seen a longer pause, which counted as latency.
 		func(c change) bool {
@@ -30,7 +30,7 @@ func corrections() []correction {
 
 // derivesFromOutages reports whether a bound is on a metric that is computed from outages.
 func (b bound) derivesFromOutages() bool {
-	return regexp.MustCompile(`^(gap|out_|outcome$|on_inject_|on_heal_|first_write_|all_serve_)|downtime|availability`).MatchString(b.metric)
+	return regexp.MustCompile(`^(gap|out_|outcome$|partial_outage|on_inject_|on_heal_|first_write_|all_serve_)|downtime|availability`).MatchString(b.metric)
 }
 
 // isBelowShortSilence reports whether a bound limits the length of outages to less than 100 ms.
