@@ -5,6 +5,7 @@ package outcometest_test
 import (
 	"cmp"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -145,14 +146,23 @@ func etcdGateway(e *wire.Existing) wire.Config {
 	}
 }
 
-// The products run concurrently, whatever -parallel says, because they mostly wait for timeouts.
+// The products run concurrently, whatever -parallel says, because they mostly wait for timeouts. With the race detector
+// they take turns, because hundreds of instrumented clients would leave the servers no CPU time.
 func TestOutcomes(t *testing.T) {
 	testenv.Integration(t)
 	var all sync.WaitGroup
 	for _, p := range products() {
 		all.Go(func() { t.Run(p.name, p.test) })
+		if hasRaceDetector() {
+			all.Wait()
+		}
 	}
 	all.Wait()
+}
+
+func hasRaceDetector() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
 
 func (p product) test(t *testing.T) {
