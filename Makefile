@@ -86,7 +86,7 @@ race: ## run the concurrent packages' tests with the race detector
 integration: ## make test, and then the tests that need real servers, namespaces, SSH, a browser or the git history
 bench-once: ## run every benchmark once at a small size, to check that it works
 submodules: ## lint and test bench/peers, contrib/dragonboat and testbed/kubernetes
-accuracy: ## run the checks of timing accuracy, before results are published (35 minutes on an idle machine)
+accuracy: ## run the checks of timing accuracy, before results are published (40 minutes on an idle machine)
 
 .PHONY: $(SUITES) accuracy
 $(SUITES) accuracy: task

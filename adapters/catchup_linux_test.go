@@ -26,6 +26,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/sleep"
+	"nines/internal/measurement/nodestate"
 	"nines/internal/test/testenv"
 )
 
@@ -45,28 +46,57 @@ faults:
   - {at: 1s, for: 12s, fault: "rate(n3, 700KB/s)"}
   - {at: 2s, for: 6s, fault: %s}`
 
-func TestCatchUpAsEtcdctlSeesIt(t *testing.T) {
+// On a busy machine the client's polls are rare, so the range that they allow is wide. On an idle one it must be narrow.
+const (
+	anyRange    = bench.Never
+	narrowRange = 4 * time.Second
+)
+
+func TestCatchUpAsEtcdctlSeesIt(t *testing.T) { compareCatchUpWithEtcdctl(t, anyRange) }
+
+func TestCatchUpAsPsqlSeesIt(t *testing.T) { compareCatchUpWithPsql(t, anyRange) }
+
+func TestAccuracyOfEtcdCatchUp(t *testing.T) {
+	testenv.Accuracy(t)
+	compareCatchUpWithEtcdctl(t, narrowRange)
+}
+
+func TestAccuracyOfPatroniCatchUp(t *testing.T) {
+	testenv.Accuracy(t)
+	compareCatchUpWithPsql(t, narrowRange)
+}
+
+func compareCatchUpWithEtcdctl(t *testing.T, widest time.Duration) {
 	binary, etcdctl := testenv.Program(t, "etcd"), testenv.Program(t, "etcdctl")
 	if !enterSandbox(t) {
 		return
 	}
 	adapter := etcdclient.New(etcd.Config{Binary: binary, Reads: etcd.Linearizable})
 	// After a crash, a member would not respond until it had caught up.
-	compareCatchUp(t, fmt.Sprintf(catchUpScenario, "etcd", "pause(n3)"), adapter, func(ctx context.Context, at host.Place) uint64 {
+	compareCatchUp(t, fmt.Sprintf(catchUpScenario, "etcd", "pause(n3)"), adapter, widest, func(ctx context.Context, at host.Place) uint64 {
 		ask := exec.CommandContext(ctx, etcdctl, "--endpoints", at.ClientAt(etcd.ClientPort), "endpoint", "status", "--write-out", "json")
 		ask.Env = []string{"ETCDCTL_API=3"}
 		output, err := ask.Output()
 		var endpoints []struct {
-			Status struct{ RaftAppliedIndex uint64 }
+			Status struct {
+				Header struct {
+					Member uint64 `json:"member_id"`
+				}
+				Leader, RaftIndex, RaftAppliedIndex uint64
+			}
 		}
 		if err != nil || json.Unmarshal(output, &endpoints) != nil || len(endpoints) != 1 {
 			return 0
 		}
-		return endpoints[0].Status.RaftAppliedIndex
+		status := endpoints[0].Status
+		if status.Leader == status.Header.Member {
+			return status.RaftIndex
+		}
+		return status.RaftAppliedIndex
 	})
 }
 
-func TestCatchUpAsPsqlSeesIt(t *testing.T) {
+func compareCatchUpWithPsql(t *testing.T, widest time.Duration) {
 	programs, err := patroni.Config{Route: route.Hosts}.Find()
 	testenv.Require(t, err)
 	if !enterSandbox(t) {
@@ -77,7 +107,7 @@ func TestCatchUpAsPsqlSeesIt(t *testing.T) {
 		Reads: patroni.OfPrimary, Route: route.Hosts, Pool: 4, Dial: 10 * time.Second,
 	})
 	const query = `select case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end - '0/0'`
-	compareCatchUp(t, fmt.Sprintf(catchUpScenario, "patroni", "crash(n3)"), adapter, func(ctx context.Context, at host.Place) uint64 {
+	compareCatchUp(t, fmt.Sprintf(catchUpScenario, "patroni", "crash(n3)"), adapter, widest, func(ctx context.Context, at host.Place) uint64 {
 		database := "user=postgres dbname=postgres host=" + at.Client
 		output, _ := exec.CommandContext(ctx, filepath.Join(programs.Postgres, "psql"), "-XAt", database, "-c", query).Output()
 		position, _ := strconv.ParseUint(strings.TrimSpace(string(output)), 10, 64) // 0 if psql has failed
@@ -97,7 +127,8 @@ func enterSandbox(t *testing.T) (inside bool) {
 	return false
 }
 
-// A positionClient returns a node's position with the product's usual client, or 0 if the node does not respond.
+// A positionClient returns what a leader has committed or a replica has applied, with the product's usual client.
+// It returns 0 if the node does not respond.
 type positionClient func(context.Context, host.Place) uint64
 
 // A poll is a position that a node had at some time between asked and answered.
@@ -109,7 +140,7 @@ type poll struct {
 // pollUntilDone returns the polls of a node that got a response.
 func (read positionClient) pollUntilDone(ctx context.Context, at host.Place) (all []poll) {
 	for sleep.For(ctx, 150*time.Millisecond) {
-		attempt, cancel := context.WithTimeout(ctx, 2*time.Second)
+		attempt, cancel := context.WithTimeout(ctx, 10*time.Second)
 		asked := time.Now()
 		if position := read(attempt, at); position > 0 {
 			all = append(all, poll{asked, time.Now(), position})
@@ -120,7 +151,7 @@ func (read positionClient) pollUntilDone(ctx context.Context, at host.Place) (al
 }
 
 // compareCatchUp runs a trial whose second fault sets n3 back, and polls the leader and n3 meanwhile.
-func compareCatchUp(t *testing.T, scenario string, adapter server.Server, read positionClient) {
+func compareCatchUp(t *testing.T, scenario string, adapter server.Server, widest time.Duration, read positionClient) {
 	var leader, replica []poll
 	var polling sync.WaitGroup
 	ctx, stop := context.WithCancel(t.Context())
@@ -139,46 +170,68 @@ func compareCatchUp(t *testing.T, scenario string, adapter server.Server, read p
 	}
 	e := s.Episodes[1]
 	duration := func(ms analysis.MS) time.Duration { return time.Duration(float64(ms) * float64(time.Millisecond)) }
-	healed := s.Facts.Started.Add(duration(e.HealFrom))
-	replica = slices.DeleteFunc(replica, func(p poll) bool { return p.asked.Before(healed) })
-
-	// The trial sees the leader's progress only when it polls, so it may underestimate a lag by that long.
-	tolerance, resolution := duration(e.Redundancy.Tolerance), duration(e.Redundancy.Resolution)
-	behind, caughtUp := bracketCatchUp(leader, replica, tolerance+server.Age)
-	if behind.IsZero() || caughtUp.IsZero() {
-		t.Fatalf("the %d polls of n3 do not show it behind and then caught up", len(replica))
-	}
-	least := behind.Sub(healed)
-	most := caughtUp.Sub(healed) + resolution + server.Age // a status may be that old
-	got := duration(e.Redundancy.AfterHealing)
-	t.Logf("catch-up after healing: %v; according to the client: %v to %v", got, least, most)
-	if got < least || got > most || least < 2*time.Second {
-		t.Errorf("the catch-up took %v, want %v to %v as the client measured, and several seconds", got, least, most)
-	}
+	healed, end := duration(e.HealFrom), s.Facts.Duration
+	tolerance := duration(e.Redundancy.Tolerance)
 	down := e.Redundancy.Lacking - e.Redundancy.AfterHealing
 	if duration(e.HealFrom-e.Start-down).Abs() > tolerance {
 		t.Errorf("%v ms without full redundancy before healing, want the %v ms of the fault", down, e.HealFrom-e.Start)
 	}
+
+	// A busy machine can make n2 lag too, which the client does not see.
+	var got time.Duration
+	for _, r := range e.Redundancy.Replicas {
+		if r.Node == "n3" {
+			got = duration(r.Lacking - down).Truncate(time.Millisecond) // without the rounding error of the difference
+		}
+	}
+	// The trial sees positions only when it polls, and a status may be older still.
+	slack := tolerance + duration(e.Redundancy.Resolution) + server.Age
+	behind, inSync := provenPeriods(leader, replica, s.Facts.Started, tolerance)
+	least := timeWithin(behind, slack, healed, end)
+	most := end - healed - timeWithin(inSync, slack, healed, end)
+	t.Logf("n3 was out of sync for %v after healing; according to the client for %v to %v", got, least, most)
+	if got < least || got > most {
+		t.Errorf("n3 was out of sync for %v, want %v to %v as the client measured", got, least, most)
+	}
+	if least < 2*time.Second || most-least > widest {
+		t.Errorf("the %d polls of n3 allow %v to %v, want several seconds and a range of at most %v", len(replica), least, most, widest)
+	}
 }
 
-// bracketCatchUp returns when the replica first had the leader's latest known position, and the last time before that at
-// which it was certainly more than lag behind.
-func bracketCatchUp(leader, replica []poll, lag time.Duration) (behind, caughtUp time.Time) {
-	leaderHad := func(by time.Time) (position uint64) {
-		for _, p := range leader {
-			if p.answered.Before(by) {
-				position = p.position
-			}
+// provenPeriods returns the periods since start in which the polls prove that the replica lacked something that the
+// leader had, and those in which it was at most tolerance behind. Positions only grow, so a proof holds between polls.
+func provenPeriods(leader, replica []poll, start time.Time, tolerance time.Duration) (behind, inSync []nodestate.Period) {
+	for _, r := range replica {
+		ahead := slices.IndexFunc(leader, func(l poll) bool { return l.position > r.position })
+		if ahead < 0 {
+			ahead = len(leader)
+		} else {
+			behind = extend(behind, leader[ahead].answered.Sub(start), r.asked.Sub(start))
 		}
-		return position
-	}
-	for _, p := range replica {
-		switch {
-		case p.position < leaderHad(p.asked.Add(-lag)):
-			behind = p.asked
-		case p.position >= leaderHad(p.asked):
-			return behind, p.answered
+		if ahead > 0 {
+			inSync = extend(inSync, r.answered.Sub(start), leader[ahead-1].asked.Sub(start)+tolerance)
 		}
 	}
-	return behind, time.Time{}
+	return behind, inSync
+}
+
+// extend adds a period that begins and ends no earlier than the others, unless it is empty.
+func extend(periods []nodestate.Period, from, to time.Duration) []nodestate.Period {
+	last := len(periods) - 1
+	switch {
+	case to <= from:
+	case last >= 0 && from <= periods[last].To:
+		periods[last].To = to
+	default:
+		periods = append(periods, nodestate.Period{From: from, To: to})
+	}
+	return periods
+}
+
+// timeWithin returns how much of the time between from and to is in a period, and at least slack before its end.
+func timeWithin(periods []nodestate.Period, slack, from, to time.Duration) (total time.Duration) {
+	for _, p := range periods {
+		total += max(0, min(p.To-slack, to)-max(p.From, from))
+	}
+	return total
 }
