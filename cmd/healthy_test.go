@@ -106,9 +106,12 @@ func wantCorrect(t *testing.T, r *watchRecord) {
 // NATS does before 2.9.21: see docs/known-defects.md. Only a single client is then certain to see no violation.
 func hasCASRace(t *testing.T, s adapters.System) bool {
 	t.Helper()
-	if s.Name != "nats" {
-		return false
-	}
+	return s.Name == "nats" && isOlder(t, s, "v2.9.21")
+}
+
+// isOlder reports whether the installed server is older than a release.
+func isOlder(t *testing.T, s adapters.System, release string) bool {
+	t.Helper()
 	path, err := s.Program.Find("", "")
 	if err != nil {
 		t.Fatal(err)
@@ -118,6 +121,6 @@ func hasCASRace(t *testing.T, s adapters.System) bool {
 		t.Fatal(err)
 	}
 	fixed := *s.Program
-	fixed.Oldest = "v2.9.21"
+	fixed.Oldest = release
 	return fixed.Check(version) != nil
 }

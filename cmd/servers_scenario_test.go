@@ -3,11 +3,13 @@ package cmd
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"nines/adapters"
+	"nines/analysis"
 	"nines/chaos"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
@@ -108,13 +110,20 @@ func failOver(t *testing.T, sys adapters.System, env []string) time.Duration {
 		"--set", "systems=[{system: "+sys.Name+", "+short.fields+"}]", "--set", "matrix={'faults[0].fault': ['"+fault+"']}",
 		"--set", "warmup=1s", "--set", "workload={name: "+workload+", keys: 5}", "--set", "faults[0].at=2s", "--set", "faults[0].hold=1s",
 		"--set", "faults[0].recover=2m", "--set", "faults[0].rest=500ms", "--set", "settle=4m")
-	clitest.WantCompleted(t, dir, code, out+errs, tooShortForP99)
+	knownDefect := code == exit.Violation && mayDivergeAfterCrash(t, sys) && hasDiverged(&readWatch(t, dir).Summary)
+	if !knownDefect {
+		clitest.WantCompleted(t, dir, code, out+errs, tooShortForP99)
+	}
 	r, trial := readWatch(t, dir), resultdir.TrialPath(dir, name)
 	downtime := wantFailover(t, dir, &r.Summary, leastPause)
 	if sys.Name == "zookeeper" && downtime < leastPause {
 		t.Errorf("the write downtime is %v, want at least %v", downtime, leastPause)
 	}
-	wantCorrect(t, r)
+	if knownDefect {
+		t.Logf("the replicas diverged, which is a known defect of this release:\n%s", out)
+	} else {
+		wantCorrect(t, r)
+	}
 	wantDefiniteOutcomes(t, r, toDuration(r.Episodes[0].Start))
 	if config := recordedConfig(t, trial); !strings.Contains(config, short.recorded) || strings.Contains(config, "/var/lib/etcd") {
 		t.Errorf("want %s and no directory of the machine in the recorded configuration:\n%s", short.recorded, config)
@@ -126,6 +135,19 @@ func failOver(t *testing.T, sys adapters.System, env []string) time.Duration {
 		wantApplicationFollowed(t, &r.Summary)
 	}
 	return downtime
+}
+
+// mayDivergeAfterCrash reports whether a killed leader of the installed server can rejoin with different data.
+// https://github.com/nats-io/nats-server/issues/5644 shows that for NATS 2.10.17, and Debian 12 has 2.9.10.
+func mayDivergeAfterCrash(t *testing.T, sys adapters.System) bool {
+	t.Helper()
+	return sys.Name == "nats" && isOlder(t, sys, "v2.10.18")
+}
+
+func hasDiverged(s *analysis.Summary) bool {
+	return slices.ContainsFunc(s.Checks, func(c analysis.Check) bool {
+		return c.Name == "agreement" && c.Verdict == analysis.VerdictIllegal
+	})
 }
 
 // wantIncrementalRejoin checks that Galera's n1, which founded the cluster and then crashed, needed no full
