@@ -71,34 +71,18 @@ func nodeFailureRates() []byte {
 // IsDir reports whether dir is the directory of a scorecard.
 func IsDir(dir string) bool { return resultdir.IsFile(filepath.Join(dir, scorecard.File)) }
 
-// ReportAgain is [Report] after it has updated the report of each step, which another build may have analyzed differently.
+// ReportAgain is [Report], and also updates the report of each step, which another build may have analyzed differently.
 func ReportAgain(ctx context.Context, t console.Terminal, o console.Mode, dir string) error {
-	c, err := readCard(dir)
-	if err != nil {
-		return exit.BadInput(err)
-	}
-	for i := range c.Rows {
-		r := &c.Rows[i]
-		for name := range r.Steps.ByName() {
-			if err := reportStep(ctx, filepath.Join(dir, r.System, name)); err != nil {
-				return err
-			}
-		}
-	}
-	return Report(ctx, t, o, dir)
-}
-
-func reportStep(ctx context.Context, dir string) error {
-	run, trials, err := openStep(ctx, dir)
-	if err != nil || len(trials) == 0 {
-		return err
-	}
-	return resultdir.RefreshReport(run, trials)
+	return reportFrom(ctx, t, o, dir, refreshStep)
 }
 
 // Report builds the scorecard in dir from the files of its steps, prints it, and returns its exit status.
 func Report(ctx context.Context, t console.Terminal, o console.Mode, dir string) error {
-	c, err := readScorecard(ctx, dir)
+	return reportFrom(ctx, t, o, dir, openStep)
+}
+
+func reportFrom(ctx context.Context, t console.Terminal, o console.Mode, dir string, open stepOpener) error {
+	c, err := readScorecard(ctx, dir, open)
 	if err != nil {
 		return err
 	}
@@ -142,7 +126,7 @@ func writeJSON(w io.Writer, dir string, c *scorecard.Card) error {
 
 // Charts returns the charts of the scorecard in dir.
 func Charts(ctx context.Context, dir string) ([]plot.Chart, error) {
-	c, err := readScorecard(ctx, dir)
+	c, err := readScorecard(ctx, dir, openStep)
 	if err != nil {
 		return nil, err
 	}
@@ -169,7 +153,7 @@ func readCard(dir string) (*scorecard.Card, error) {
 	return c, nil
 }
 
-func readScorecard(ctx context.Context, dir string) (*scorecard.Card, error) {
+func readScorecard(ctx context.Context, dir string, open stepOpener) (*scorecard.Card, error) {
 	c, err := readCard(dir)
 	if err != nil {
 		return nil, exit.BadInput(err)
@@ -177,7 +161,7 @@ func readScorecard(ctx context.Context, dir string) (*scorecard.Card, error) {
 	trials := 0
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if err := readSteps(ctx, filepath.Join(dir, r.System), &r.Steps); err != nil {
+		if err := readSteps(ctx, filepath.Join(dir, r.System), &r.Steps, open); err != nil {
 			return nil, err
 		}
 		for _, step := range r.Steps.ByName() {
@@ -193,9 +177,9 @@ func readScorecard(ctx context.Context, dir string) (*scorecard.Card, error) {
 	return c, projectScorecard(dir, c)
 }
 
-func readSteps(ctx context.Context, dir string, s *scorecard.Steps) error {
+func readSteps(ctx context.Context, dir string, s *scorecard.Steps, open stepOpener) error {
 	for name, step := range s.ByName() {
-		run, trials, err := openStep(ctx, filepath.Join(dir, name))
+		run, trials, err := open(ctx, filepath.Join(dir, name))
 		if err != nil {
 			return err
 		}
@@ -219,6 +203,18 @@ func readSteps(ctx context.Context, dir string, s *scorecard.Steps) error {
 		}
 	}
 	return nil
+}
+
+// A stepOpener returns the run in a step's directory, and the summaries of its trials.
+type stepOpener func(ctx context.Context, dir string) (*results.Run, []analysis.Summary, error)
+
+// refreshStep is [openStep], and also updates the step's report.
+func refreshStep(ctx context.Context, dir string) (*results.Run, []analysis.Summary, error) {
+	run, trials, err := openStep(ctx, dir)
+	if err != nil || len(trials) == 0 {
+		return run, trials, err
+	}
+	return run, trials, resultdir.RefreshReport(run, trials)
 }
 
 // openStep summarizes the complete trials of a step. A step that has not started has none.
