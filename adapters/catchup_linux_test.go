@@ -137,9 +137,10 @@ type poll struct {
 	position        uint64
 }
 
-// pollUntilDone returns the polls of a node that got a response.
+// pollUntilDone returns the polls of a node that got a response. It takes several polls within the tolerance to prove
+// that a replica stays in sync.
 func (read positionClient) pollUntilDone(ctx context.Context, at host.Place) (all []poll) {
-	for sleep.For(ctx, 150*time.Millisecond) {
+	for sleep.For(ctx, 50*time.Millisecond) {
 		attempt, cancel := context.WithTimeout(ctx, 10*time.Second)
 		asked := time.Now()
 		if position := read(attempt, at); position > 0 {
