@@ -154,6 +154,8 @@ type injector struct {
 	down      []string
 	heals     []func() // one heal function per active fault
 	replacing string   // node whose replacement timed out and must be retried
+
+	transferees []string // the targets of leadership transfers so far
 }
 
 func (s *injector) inject() {
@@ -263,11 +265,17 @@ func (s *injector) join() {
 	}
 }
 
-// transferLeader attempts a leadership transfer, which may fail.
+// transferLeader attempts a leadership transfer, which may fail. Each node is the target once at most. In hashicorp/raft
+// v1.7.3, a second transfer to an unreachable follower can make that leader refuse writes for good, in later terms too.
 func (s *injector) transferLeader() {
+	to := s.randomNode()
+	if slices.Contains(s.transferees, to) {
+		return
+	}
+	s.transferees = append(s.transferees, to)
 	ctx, cancel := context.WithTimeout(s.c.t.Context(), timing.Heartbeat)
 	defer cancel()
-	_ = s.c.leaders().TransferLeader(ctx, s.randomNode())
+	_ = s.c.leaders().TransferLeader(ctx, to)
 }
 
 func (s *injector) isolate() {

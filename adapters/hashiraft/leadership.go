@@ -17,6 +17,10 @@ func (n *node) observe(o *raft.Observation) bool {
 		} else {
 			n.proposals.endTerm(n.notLeader())
 		}
+	case raft.PeerObservation:
+		if !d.Removed {
+			n.transfers.addFollower(o.Raft, d.Peer.ID)
+		}
 	case raft.LeaderObservation:
 		switch d.LeaderAddr {
 		case n.transport.LocalAddr():

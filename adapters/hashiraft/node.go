@@ -24,6 +24,7 @@ type node struct {
 	fsm         *fsm
 	transport   *transport
 	raft        *raft.Raft
+	transfers   transfers
 	proposals   *proposals
 	reads       *replica.Inbox[replica.Call]
 	verifyLimit verifyLimiter // owned by the read goroutine
@@ -85,6 +86,7 @@ func (n *node) start() error {
 	if n.raft, err = raft.NewRaft(conf, n.fsm, n.log, n.log, snaps, n.transport); err != nil {
 		return err
 	}
+	n.transfers = transfersOf(n.raft)
 	n.running.Go(n.shutdownOnStop)
 	n.started.Store(true)
 	n.raft.RegisterObserver(raft.NewObserver(nil, false, n.observe))
@@ -121,6 +123,8 @@ func (n *node) Submit(c replica.Call) error {
 	default:
 	}
 	switch {
+	case c.Op.Kind != bench.Read && n.transfers.inProgress():
+		return n.notLeader()
 	case c.Op.Kind != bench.Read:
 		cmd := c.Command()
 		if !n.proposals.add(c, cmd.AppendTo(make([]byte, 0, cmd.Len()))) {
@@ -244,6 +248,7 @@ func (n *node) Close() error {
 	err := n.transport.Close()
 	if n.down != nil {
 		err = errors.Join(err, n.down.Error())
+		n.transfers.unblock()
 	}
 	if err != nil {
 		return fmt.Errorf("stop node %s: %w", n.env.ID, err)

@@ -12,7 +12,7 @@ import (
 // Waiting on the library's futures would cost a goroutine or wake-up per command, and would hang if the
 // library stopped with the command in its queue. But a leader appends commands in submission order, and
 // all entries of its term are its own, so they are applied in queue order. A command that the library
-// refuses, which happens only during a leadership change, is detected when a later one is applied.
+// refuses, because a leadership change began after its submission, is detected when a later one is applied.
 type proposals struct {
 	wake chan struct{} // capacity 1; signals new commands
 
