@@ -2,7 +2,7 @@
 #
 #   docker build -f Containerfile --platform linux/amd64 -t registry.example/nines .
 
-FROM --platform=$BUILDPLATFORM docker.io/library/golang:1.26 AS build
+FROM --platform=$BUILDPLATFORM docker.io/library/golang:1.27 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

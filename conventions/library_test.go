@@ -15,7 +15,7 @@ func newExternalModule(t *testing.T, program, requires string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	write(t, filepath.Join(dir, "main.go"), program)
-	write(t, filepath.Join(dir, "go.mod"), "module example.org/mine\n\ngo 1.26\n\n"+requires)
+	write(t, filepath.Join(dir, "go.mod"), "module example.org/mine\n\ngo 1.27\n\n"+requires)
 	write(t, filepath.Join(dir, "go.sum"), read(t, "go.sum"))
 	return dir
 }
@@ -42,7 +42,7 @@ func runCommand(t *testing.T, dir string, env []string, argv ...string) string {
 // requireThisClone returns the lines of go.mod that docs/extending.md shows, pointed at this clone.
 func requireThisClone(t *testing.T) string {
 	t.Helper()
-	_, requires, _ := strings.Cut(read(t, "docs/extending.md"), "go 1.26\n")
+	_, requires, _ := strings.Cut(read(t, "docs/extending.md"), "go 1.27\n")
 	requires, _, _ = strings.Cut(requires, "```")
 	here, err := filepath.Abs(root)
 	if err != nil {

@@ -58,17 +58,51 @@ func TestWorkflowForPullRequests(t *testing.T) {
 	}
 }
 
-func TestActionsDeclareNode24(t *testing.T) {
-	// The first major version whose action.yml declares Node 24.
-	first := map[string]int{
-		"actions/checkout": 5, "actions/cache": 5, "actions/setup-go": 6,
-		"actions/upload-artifact": 6, "actions/download-artifact": 7, "mamba-org/setup-micromamba": 3,
+func TestActionsAreCurrent(t *testing.T) {
+	current := map[string]int{
+		"actions/checkout": 7, "actions/cache": 6, "actions/setup-go": 7,
+		"actions/upload-artifact": 7, "actions/download-artifact": 8, "mamba-org/setup-micromamba": 3,
 	}
 	compare, sliced := guideWorkflows(t)
 	all := compare.text + sliced.text + read(t, ".github/workflows/ci.yml")
 	for _, use := range regexp.MustCompile(`uses: (\S+)@v(\d+)`).FindAllStringSubmatch(all, -1) {
-		if version, _ := strconv.Atoi(use[2]); version < first[use[1]] {
-			t.Errorf("%s: want v%d or later", use[0], first[use[1]])
+		if version, _ := strconv.Atoi(use[2]); version != current[use[1]] {
+			t.Errorf("%s: want v%d", use[0], current[use[1]])
+		}
+	}
+}
+
+// With go-version-file, setup-go installs exactly the version of go.mod, which has no security patches.
+func TestWorkflowsInstallLatestPatchOfGo(t *testing.T) {
+	compare, sliced := guideWorkflows(t)
+	for _, job := range []string{"compare", "build"} {
+		steps := append(compare.Jobs[job].Steps, sliced.Jobs[job].Steps...)
+		found := false
+		for _, step := range steps {
+			if strings.HasPrefix(step.Uses, "actions/setup-go") {
+				found = step.With["go-version"] == goRelease(t) && step.With["check-latest"] == true
+			}
+		}
+		if !found {
+			t.Errorf("job %s: want setup-go with go-version %q and check-latest", job, goRelease(t))
+		}
+	}
+}
+
+// goRelease returns the release of Go that the module requires, without its patch.
+func goRelease(t *testing.T) string {
+	return regexp.MustCompile(`(?m)^go (1\.\d+)`).FindStringSubmatch(read(t, "go.mod"))[1]
+}
+
+func TestOneReleaseOfGo(t *testing.T) {
+	mention := regexp.MustCompile(`(?:\b[Gg]o |golang:|-go=)(1\.\d+)`)
+	for _, file := range []string{
+		"bench/peers/go.mod", "contrib/dragonboat/go.mod", "testbed/kubernetes/go.mod", "Containerfile", ".github/workflows/ci.yml",
+		"README.md", "CONTRIBUTING.md", "docs/extending.md", "docs/guides/go-services.md",
+	} {
+		all := mention.FindAllStringSubmatch(read(t, file), -1)
+		if len(all) == 0 || slices.ContainsFunc(all, func(m []string) bool { return m[1] != goRelease(t) }) {
+			t.Errorf("%s names %q, want Go %s", file, all, goRelease(t))
 		}
 	}
 }

@@ -37,10 +37,10 @@ jobs:
     #   --shm-size    makes room for Chromium and PostgreSQL
     #   --volume      keeps the servers' data off the container's overlay file system
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged --init --shm-size 2g --volume /tmp
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the API check reads the commits of earlier releases
           persist-credentials: false
@@ -61,7 +61,7 @@ jobs:
       - name: Read the version of Go
         id: go
         run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: /cache
           key: ${{ env.TARGET }}-${{ steps.go.outputs.version }}-${{ hashFiles('**/go.sum', 'Makefile') }}
@@ -74,17 +74,17 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --init
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
 
       - name: Read the version of Go
         id: go
         run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: /cache
           key: only-go-${{ steps.go.outputs.version }}-${{ hashFiles('go.sum', 'Makefile') }}

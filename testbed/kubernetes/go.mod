@@ -1,5 +1,5 @@
 module nines/testbed/kubernetes
 
-go 1.26.0
+go 1.27.0
 
-require golang.org/x/net v0.62.0
+require golang.org/x/net v0.65.0

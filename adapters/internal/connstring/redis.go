@@ -45,9 +45,6 @@ func ParseRedis(text string) (Redis, error) {
 	if err != nil {
 		return Redis{}, fmt.Errorf("invalid Redis URL: %s", strings.TrimPrefix(err.Error(), "redis: "))
 	}
-	if o.DB < 0 {
-		return Redis{}, fmt.Errorf("invalid Redis URL: database %d: want 0 or more", o.DB)
-	}
 	r.Address, r.User, r.DB, r.SkipVerify = o.Addr, cmp.Or(r.User, o.Username), o.DB, o.TLSConfig != nil && o.TLSConfig.InsecureSkipVerify
 	return r, nil
 }

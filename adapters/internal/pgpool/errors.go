@@ -50,8 +50,8 @@ func rolledBack(err error, codes ...string) bool {
 //     also has 08007 and 40003 for an ambiguous commit.
 //   - PgBouncer sends 08P01 for everything, including query_timeout and "server conn crashed?", when it has
 //     already forwarded the statement.
-//   - [pgconn.SafeToRetry] proves nothing. If the connection fails after a statement without arguments was
-//     sent, such as COMMIT, pgx 5.12 reports "conn closed", which it considers safe to retry.
+//   - [pgconn.SafeToRetry] is not consulted, because a wrong answer of the library would make a committed write
+//     look rejected. It has been wrong about both a closed connection and a pipeline.
 func Classify(err error) error {
 	switch {
 	case errors.Is(err, bench.ErrRejected):

@@ -47,7 +47,8 @@ func (d *Display) BeginOverall(total time.Duration) {
 		return ellipsis(printable.Escape(o.title), d.textWidth()-len(left)) + left
 	}
 	const belowTrials = 1 << 30
-	o.bar = d.bars.MustAdd(0, byTime, mpb.BarPriority(belowTrials), mpb.PrependDecorators(decor.Any(head)))
+	// Add fails only if the display is closed, and progress is then printed as lines.
+	o.bar, _ = d.bars.Add(0, byTime, mpb.BarPriority(belowTrials), mpb.PrependDecorators(decor.Any(head)))
 }
 
 // Extend adds a stage that was not planned to the total.
