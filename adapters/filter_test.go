@@ -98,7 +98,7 @@ func TestFilterKeepsConfigurationsWorking(t *testing.T) {
 			}
 			o := r.Overrides[process]
 			got := strings.Join(strings.Fields(o.Config+strings.Join(o.Args, "")), "")
-			for _, want := range strings.Fields(expand(c.kept)) {
+			for want := range strings.FieldsSeq(expand(c.kept)) {
 				if !strings.Contains(got, want) {
 					t.Errorf("no %s in %s", want, got)
 				}

@@ -40,7 +40,7 @@ func holderKind(name, usage, evidence string, apply func(Contenders, string) fun
 	inject := func(_ context.Context, t Target, _ *fault, _ [][]int) (Injected, error) {
 		return &holderFault{contender: t.holder, format: evidence, since: time.Now(), heal: apply(t.contenders, t.holder)}, nil
 	}
-	return kind{Kind: Kind{Name: name, Usage: []string{usage}}, inject: inject, effect: faultkind.Unharmed}
+	return kind{Name: name, Usage: []string{usage}, inject: inject, effect: faultkind.Unharmed}
 }
 
 func (f *fault) hitsHolder() bool { return faultkind.HitsHolder(f.kind.Name) }

@@ -19,7 +19,7 @@ type Silencer interface {
 
 // hostDown silences all target nodes before it crashes any, so that no FIN or RST leaves them.
 func hostDown(ctx context.Context, t Target, f *fault, on [][]int) (Injected, error) {
-	d := &downHosts{killedNodes: killedNodes{cluster: t.Cluster, by: t.crasher(), holds: t.holds}}
+	d := &downHosts{cluster: t.Cluster, by: t.crasher(), holds: t.holds}
 	nodes := nodeNamesOf(t.Cluster.Nodes(), on)[0]
 	d.powerLoss = slices.ContainsFunc(on[0], func(n int) bool { return slices.Contains(t.powerLoss, n) })
 	fail := func(node string, err error) (Injected, error) {

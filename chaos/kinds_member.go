@@ -11,42 +11,34 @@ import (
 // memberKinds are the faults that change leadership or membership.
 var memberKinds = []kind{
 	{
-		Kind: Kind{
-			Name: transferName, Needs: CanTransfer, Usage: []string{"transfer-leader(T)"}, Example: "transfer-leader(follower)",
-			Does: "Transfer leadership to the target with the system's own switchover. A transfer that times out, after 5 s or a real server's own limit, is reported as failed. Redis, Valkey, NATS, MongoDB and Patroni with synchronous replication choose the successor themselves, so the target must be follower",
-		},
+		Name: transferName, Needs: CanTransfer, Usage: []string{"transfer-leader(T)"}, Example: "transfer-leader(follower)",
+		Does:  "Transfer leadership to the target with the system's own switchover. A transfer that times out, after 5 s or a real server's own limit, is reported as failed. Redis, Valkey, NATS, MongoDB and Patroni with synchronous replication choose the successor themselves, so the target must be follower",
 		check: checkTransferTarget, inject: transferLeader,
 		search: search{Weight: 1, MinNodes: 2, Args: (*draw).Follower},
 		effect: faultkind.Unharmed,
 	},
 	{
-		Kind: Kind{
-			Name: "remove", Needs: CanMember, Usage: []string{"remove(T)"}, Example: "remove(follower)",
-			Does: "Remove nodes from the membership. They leave one at a time and are stopped. Healing replaces them",
-		},
+		Name: "remove", Needs: CanMember, Usage: []string{"remove(T)"}, Example: "remove(follower)",
+		Does:  "Remove nodes from the membership. They leave one at a time and are stopped. Healing replaces them",
 		check: checkTwoRemain, inject: removeNodes,
 		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Membership, Args: (*draw).One},
 		effect: faultkind.Stopped,
 	},
 	{
-		Kind: Kind{
-			Name: replaceName, Needs: CanMember, Usage: []string{"replace(T)", "replace(T, order=followers-first, switchover, wait=caught-up)"}, Example: "replace(leader)",
-			Does: "Replace nodes with new, empty ones, one at a time. A real server's node is removed from the membership, stopped, wiped, added again and " +
-				"promoted. Healing waits for the remaining steps: up to 30 s, or on real servers at least 1 min",
-			Params: procedureParams,
-		},
+		Name: replaceName, Needs: CanMember, Usage: []string{"replace(T)", "replace(T, order=followers-first, switchover, wait=caught-up)"}, Example: "replace(leader)",
+		Does: "Replace nodes with new, empty ones, one at a time. A real server's node is removed from the membership, stopped, wiped, added again and " +
+			"promoted. Healing waits for the remaining steps: up to 30 s, or on real servers at least 1 min",
+		Params:  procedureParams,
 		options: replaceOptions,
 		check:   checkTwoRemain, inject: replaceNodes,
 		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Membership, Args: (*draw).One},
 		effect: faultkind.Unsteady,
 	},
 	{
-		Kind: Kind{
-			Name: "add", Needs: CanMember, Usage: []string{"add(1)"}, Example: "add(1)",
-			Does:   "Add empty nodes as voters. They get no clients and no other faults. Healing removes them",
-			Params: []Param{{"1", "number of nodes", fmt.Sprintf("1 to %d", MaxSpares)}},
-		},
-		shape: noTarget, measure: count,
+		Name: "add", Needs: CanMember, Usage: []string{"add(1)"}, Example: "add(1)",
+		Does:   "Add empty nodes as voters. They get no clients and no other faults. Healing removes them",
+		Params: []Param{{"1", "number of nodes", fmt.Sprintf("1 to %d", MaxSpares)}},
+		shape:  noTarget, measure: count,
 		check: checkSpares, inject: addNodes,
 		search: search{Weight: 1, Role: faultkind.Membership, Args: func(*draw) string { return "1" }},
 		effect: faultkind.Unharmed,

@@ -17,20 +17,16 @@ import (
 // only for systems with a single leader.
 var networkKinds = []kind{
 	{
-		Kind: Kind{
-			Name: "isolate", Needs: CanLink, Usage: []string{"isolate(T)"}, Example: "isolate(leader)",
-			Does: "Partition nodes from the network. Every link of each target node is cut",
-		},
+		Name: "isolate", Needs: CanLink, Usage: []string{"isolate(T)"}, Example: "isolate(leader)",
+		Does:    "Partition nodes from the network. Every link of each target node is cut",
 		clients: true,
 		check:   checkHasLinks(linksTouching), inject: injectLinks(linksTouching, cut),
 		class:  class{Disables: true, Cuts: true},
 		search: search{Weight: 6, MinNodes: 2, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).One},
 	},
 	{
-		Kind: Kind{
-			Name: "partition", Needs: CanLink, Usage: []string{"partition(A | B)", "partition(A | B | C)"}, Example: "partition(leader | rest)",
-			Does: "Partition the network into groups. A node that is in no group still reaches every node",
-		},
+		Name: "partition", Needs: CanLink, Usage: []string{"partition(A | B)", "partition(A | B | C)"}, Example: "partition(leader | rest)",
+		Does:    "Partition the network into groups. A node that is in no group still reaches every node",
 		shape:   sides,
 		clients: true,
 		check:   checkDisjoint, inject: injectLinks(linksBetween, cut),
@@ -43,10 +39,8 @@ var networkKinds = []kind{
 		},
 	},
 	{
-		Kind: Kind{
-			Name: "one-way", Needs: CanLink, Usage: []string{"one-way(A -> B)"}, Example: "one-way(leader -> rest)",
-			Does: "Drop messages from A to B only (an asymmetric partition)",
-		},
+		Name: "one-way", Needs: CanLink, Usage: []string{"one-way(A -> B)"}, Example: "one-way(leader -> rest)",
+		Does:    "Drop messages from A to B only (an asymmetric partition)",
 		shape:   arrow,
 		clients: true,
 		check:   checkHasLinks(linksFromTo), inject: injectLinks(linksFromTo, cut),
@@ -54,29 +48,23 @@ var networkKinds = []kind{
 		search: search{Weight: 3, MinNodes: 2, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Arrow},
 	},
 	{
-		Kind: Kind{
-			Name: "links", Needs: CanLink, Usage: []string{"links(n1-n2-n3, n3-n4)"}, Example: "links(n1-n2, n2-n3)",
-			Does: "Cut every link except those listed. In the form shown, n1, n2 and n3 reach each other, and n3 reaches n4",
-		},
+		Name: "links", Needs: CanLink, Usage: []string{"links(n1-n2-n3, n3-n4)"}, Example: "links(n1-n2, n2-n3)",
+		Does:  "Cut every link except those listed. In the form shown, n1, n2 and n3 reach each other, and n3 reaches n4",
 		shape: meshes,
 		check: checkHasLinks(linksOutsideGroups), inject: injectPattern(meshPattern),
 		class:  class{Cuts: true},
 		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Mesh},
 	},
 	{
-		Kind: Kind{
-			Name: "bridge", Needs: CanLink, Usage: []string{"bridge(T)"}, Example: "bridge(follower)",
-			Does: "Split the cluster into two random halves that only T connects",
-		},
+		Name: "bridge", Needs: CanLink, Usage: []string{"bridge(T)"}, Example: "bridge(follower)",
+		Does:  "Split the cluster into two random halves that only T connects",
 		check: checkBridge, inject: injectPattern(bridgePattern),
 		class:  class{Cuts: true},
 		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).One},
 	},
 	{
-		Kind: Kind{
-			Name: "ring", Needs: CanLink, Usage: []string{"ring()"}, Example: "ring()",
-			Does: "Arrange the nodes in a random ring. Each node reaches just enough neighbors for a majority. Needs at least 4 nodes",
-		},
+		Name: "ring", Needs: CanLink, Usage: []string{"ring()"}, Example: "ring()",
+		Does:  "Arrange the nodes in a random ring. Each node reaches just enough neighbors for a majority. Needs at least 4 nodes",
 		shape: noTarget,
 		check: checkMinNodes(4, "to cut a link and leave each a majority"), inject: injectPattern(ringPattern),
 		class: class{Cuts: true},
@@ -86,24 +74,20 @@ var networkKinds = []kind{
 		},
 	},
 	{
-		Kind: Kind{
-			Name: "quorum-loss", Needs: CanLead, Usage: []string{"quorum-loss(T)"}, Example: "quorum-loss(follower)",
-			Does: "Leave only the follower T connected to a majority. All links that do not involve T are cut. This is the quorum-loss scenario " +
-				"of the Omni-Paxos paper. Needs at least 4 nodes",
-		},
+		Name: "quorum-loss", Needs: CanLead, Usage: []string{"quorum-loss(T)"}, Example: "quorum-loss(follower)",
+		Does: "Leave only the follower T connected to a majority. All links that do not involve T are cut. This is the quorum-loss scenario " +
+			"of the Omni-Paxos paper. Needs at least 4 nodes",
 		implied: []selector{{role: leader}},
 		check:   checkHub, inject: injectPattern(starPattern),
 		class:  class{Cuts: true},
 		search: search{Weight: 1, MinNodes: 4, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Follower},
 	},
 	{
-		Kind: Kind{
-			Name: "constrained", Needs: CanLead, Usage: []string{"constrained(T, 250ms)"}, Example: "constrained(follower, 250ms)",
-			Does: "Leave only a follower with a stale log connected to a majority. First the link between the leader and T is cut, and after the " +
-				"delay so is every link that does not involve T. This is the constrained-election scenario of the Omni-Paxos paper. Needs at " +
-				"least 4 nodes",
-			Params: []Param{{"250ms", "delay between the two steps; the paper uses 0.5T, half an election timeout", "at least 1ms, and less than the fault's duration"}},
-		},
+		Name: "constrained", Needs: CanLead, Usage: []string{"constrained(T, 250ms)"}, Example: "constrained(follower, 250ms)",
+		Does: "Leave only a follower with a stale log connected to a majority. First the link between the leader and T is cut, and after the " +
+			"delay so is every link that does not involve T. This is the constrained-election scenario of the Omni-Paxos paper. Needs at " +
+			"least 4 nodes",
+		Params:  []Param{{"250ms", "delay between the two steps; the paper uses 0.5T, half an election timeout", "at least 1ms, and less than the fault's duration"}},
 		implied: []selector{{role: leader}}, measure: duration,
 		minDuration: firstChange, minAmount: minPhase,
 		check: checkHub, inject: injectPhases(constrainedPhases),
@@ -114,24 +98,20 @@ var networkKinds = []kind{
 		},
 	},
 	{
-		Kind: Kind{
-			Name: "chained", Needs: CanLead, Usage: []string{"chained(T)"}, Example: "chained(follower)",
-			Does: "Cut the link between the leader and the follower T. The two may then depose each other indefinitely. This is the chained " +
-				"scenario of the Omni-Paxos paper. Needs at least 3 nodes",
-		},
+		Name: "chained", Needs: CanLead, Usage: []string{"chained(T)"}, Example: "chained(follower)",
+		Does: "Cut the link between the leader and the follower T. The two may then depose each other indefinitely. This is the chained " +
+			"scenario of the Omni-Paxos paper. Needs at least 3 nodes",
 		implied: []selector{{role: leader}},
 		check:   checkChain, inject: injectPattern(chainPattern),
 		class:  class{Cuts: true},
 		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Follower},
 	},
 	{
-		Kind: Kind{
-			Name: "delay", Needs: CanLink, Usage: []string{"delay(T, 50ms)", "delay(A -> B, 50ms ± 10ms)"}, Example: "delay(leader -> rest, 50ms ± 10ms)",
-			Does: "Add network latency, with optional jitter. Messages stay in order",
-			Params: []Param{
-				{"50ms", "latency added to each message", "more than 0s"},
-				{"± 10ms", "uniform jitter", "at most the latency"},
-			},
+		Name: "delay", Needs: CanLink, Usage: []string{"delay(T, 50ms)", "delay(A -> B, 50ms ± 10ms)"}, Example: "delay(leader -> rest, 50ms ± 10ms)",
+		Does: "Add network latency, with optional jitter. Messages stay in order",
+		Params: []Param{
+			{"50ms", "latency added to each message", "more than 0s"},
+			{"± 10ms", "uniform jitter", "at most the latency"},
 		},
 		shape: targetOrArrow, measure: durationWithJitter,
 		clients: true,
@@ -145,12 +125,10 @@ var networkKinds = []kind{
 		},
 	},
 	{
-		Kind: Kind{
-			Name: "loss", Needs: CanLink, Usage: []string{"loss(T, 20%)", "loss(A -> B, 20%)"}, Example: "loss(all, 20%)",
-			Does:   "Drop messages at random, or packets for servers and with transport: tcp",
-			Params: []Param{{"20%", "probability that a message is dropped", percentRange}},
-		},
-		shape: targetOrArrow, measure: percentage,
+		Name: "loss", Needs: CanLink, Usage: []string{"loss(T, 20%)", "loss(A -> B, 20%)"}, Example: "loss(all, 20%)",
+		Does:   "Drop messages at random, or packets for servers and with transport: tcp",
+		Params: []Param{{"20%", "probability that a message is dropped", percentRange}},
+		shape:  targetOrArrow, measure: percentage,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Loss: a.percent / 100} }),
 		search: search{
@@ -159,21 +137,17 @@ var networkKinds = []kind{
 		},
 	},
 	{
-		Kind: Kind{
-			Name: "append-loss", Needs: CanLink | CanAppend, Usage: []string{"append-loss(T)", "append-loss(A -> B)"}, Example: "append-loss(follower)",
-			Does: "Drop messages that carry log entries to T. Heartbeats and votes get through, so the leader stays while T's log falls behind",
-		},
+		Name: "append-loss", Needs: CanLink | CanAppend, Usage: []string{"append-loss(T)", "append-loss(A -> B)"}, Example: "append-loss(follower)",
+		Does:  "Drop messages that carry log entries to T. Heartbeats and votes get through, so the leader stays while T's log falls behind",
 		shape: targetOrArrow,
 		check: checkHasLinks(linksInto), inject: injectLinks(linksInto, func(amount) LinkFault { return LinkFault{Appends: true} }),
 		search: search{Weight: 2, MinNodes: 2, Args: (*draw).One},
 	},
 	{
-		Kind: Kind{
-			Name: "duplicate", Needs: CanLink | CanDouble, Usage: []string{"duplicate(T, 10%)", "duplicate(A -> B, 10%)"}, Example: "duplicate(all, 10%)",
-			Does:   "Deliver messages twice at random",
-			Params: []Param{{"10%", "probability that a message is duplicated", percentRange}},
-		},
-		shape: targetOrArrow, measure: percentage,
+		Name: "duplicate", Needs: CanLink | CanDouble, Usage: []string{"duplicate(T, 10%)", "duplicate(A -> B, 10%)"}, Example: "duplicate(all, 10%)",
+		Does:   "Deliver messages twice at random",
+		Params: []Param{{"10%", "probability that a message is duplicated", percentRange}},
+		shape:  targetOrArrow, measure: percentage,
 		check: checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Duplicate: a.percent / 100} }),
 		search: search{
 			Weight: 1, MinNodes: 2, Role: faultkind.Sustained,
@@ -181,13 +155,11 @@ var networkKinds = []kind{
 		},
 	},
 	{
-		Kind: Kind{
-			Name: "reorder", Needs: CanLink, Usage: []string{"reorder(T, 20%, 10ms)", "reorder(A -> B, 20%, 10ms)"}, Example: "reorder(all, 20%, 10ms)",
-			Does: "Deliver messages out of order. Randomly chosen messages are held back, so that later ones overtake them",
-			Params: []Param{
-				{"20%", "probability that a message is held back", percentRange},
-				{"10ms", "maximum extra delay, drawn uniformly", "more than 0s"},
-			},
+		Name: "reorder", Needs: CanLink, Usage: []string{"reorder(T, 20%, 10ms)", "reorder(A -> B, 20%, 10ms)"}, Example: "reorder(all, 20%, 10ms)",
+		Does: "Deliver messages out of order. Randomly chosen messages are held back, so that later ones overtake them",
+		Params: []Param{
+			{"20%", "probability that a message is held back", percentRange},
+			{"10ms", "maximum extra delay, drawn uniformly", "more than 0s"},
 		},
 		shape: targetOrArrow, measure: percentAndDelay,
 		clients: true,
@@ -198,14 +170,12 @@ var networkKinds = []kind{
 		},
 	},
 	{
-		Kind: Kind{
-			Name: "hold-back", Needs: CanLink, Usage: []string{"hold-back(T, 5s)", "hold-back(A -> B, 5s ± 2s)"}, Example: "hold-back(follower -> leader, 2s ± 1s)",
-			Does: "Deliver messages long after they were sent. Unlike with delay, the messages that are sent after healing overtake them. " +
-				"A message is lost if its link is cut when it is due. TCP retransmits after healing, and discards the late packets",
-			Params: []Param{
-				{"5s", "how long each message is held back", "more than 0s"},
-				{"± 2s", "uniform jitter", "at most that time"},
-			},
+		Name: "hold-back", Needs: CanLink, Usage: []string{"hold-back(T, 5s)", "hold-back(A -> B, 5s ± 2s)"}, Example: "hold-back(follower -> leader, 2s ± 1s)",
+		Does: "Deliver messages long after they were sent. Unlike with delay, the messages that are sent after healing overtake them. " +
+			"A message is lost if its link is cut when it is due. TCP retransmits after healing, and discards the late packets",
+		Params: []Param{
+			{"5s", "how long each message is held back", "more than 0s"},
+			{"± 2s", "uniform jitter", "at most that time"},
 		},
 		shape: targetOrArrow, measure: durationWithJitter,
 		check: checkHasLinks(linksAsWritten),
@@ -218,12 +188,10 @@ var networkKinds = []kind{
 		},
 	},
 	{
-		Kind: Kind{
-			Name: "rate", Needs: CanLink, Usage: []string{"rate(T, 1MB/s)", "rate(A -> B, 1MB/s)"}, Example: "rate(leader -> rest, 1MB/s)",
-			Does:   "Limit network bandwidth. A message that would queue for more than " + Backlog.String() + " is dropped",
-			Params: []Param{{"1MB/s", "bandwidth per link and direction", "at least 1B/s; kB, MB and GB are powers of 1000"}},
-		},
-		shape: targetOrArrow, measure: bandwidth,
+		Name: "rate", Needs: CanLink, Usage: []string{"rate(T, 1MB/s)", "rate(A -> B, 1MB/s)"}, Example: "rate(leader -> rest, 1MB/s)",
+		Does:   "Limit network bandwidth. A message that would queue for more than " + Backlog.String() + " is dropped",
+		Params: []Param{{"1MB/s", "bandwidth per link and direction", "at least 1B/s; kB, MB and GB are powers of 1000"}},
+		shape:  targetOrArrow, measure: bandwidth,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Rate: a.rate} }),
 		search: search{
@@ -232,13 +200,11 @@ var networkKinds = []kind{
 		},
 	},
 	{
-		Kind: Kind{
-			Name: "flaky", Needs: CanLink, Usage: []string{"flaky(T, 500ms)", "flaky(A -> B, 500ms ± 300ms)"}, Example: "flaky(follower, 500ms ± 300ms)",
-			Does: "Make links flap. Each link goes down and comes back independently",
-			Params: []Param{
-				{"500ms", "time between state changes", "at least 1ms, and less than the fault's duration"},
-				{"± 300ms", "uniform jitter", "at most that time"},
-			},
+		Name: "flaky", Needs: CanLink, Usage: []string{"flaky(T, 500ms)", "flaky(A -> B, 500ms ± 300ms)"}, Example: "flaky(follower, 500ms ± 300ms)",
+		Does: "Make links flap. Each link goes down and comes back independently",
+		Params: []Param{
+			{"500ms", "time between state changes", "at least 1ms, and less than the fault's duration"},
+			{"± 300ms", "uniform jitter", "at most that time"},
 		},
 		shape: targetOrArrow, measure: durationWithJitter,
 		minDuration: firstChange, minAmount: minPhase,
@@ -253,12 +219,10 @@ var networkKinds = []kind{
 		},
 	},
 	{
-		Kind: Kind{
-			Name: "swizzle", Needs: CanLink, Usage: []string{"swizzle(T, 200ms)"}, Example: "swizzle(all, 200ms)",
-			Does: "Clog nodes one by one, then unclog them in another order. The cycle repeats. Messages of a clogged node are queued, not " +
-				"dropped. This fault comes from FoundationDB's simulator",
-			Params: []Param{{"200ms", "time between nodes", "at least 1ms, and less than the fault's duration"}},
-		},
+		Name: "swizzle", Needs: CanLink, Usage: []string{"swizzle(T, 200ms)"}, Example: "swizzle(all, 200ms)",
+		Does: "Clog nodes one by one, then unclog them in another order. The cycle repeats. Messages of a clogged node are queued, not " +
+			"dropped. This fault comes from FoundationDB's simulator",
+		Params:      []Param{{"200ms", "time between nodes", "at least 1ms, and less than the fault's duration"}},
 		measure:     duration,
 		minDuration: firstChange, minAmount: minPhase,
 		check: checkHasLinks(linksTouching), inject: injectPhases(swizzlePhases),
@@ -268,12 +232,10 @@ var networkKinds = []kind{
 		},
 	},
 	{
-		Kind: Kind{
-			Name: "reset", Needs: CanLink, Usage: []string{"reset(T)", "reset(T, 500ms)", "reset(A -> B, 500ms)"}, Example: "reset(leader, 500ms)",
-			Does:   "Reset connections, once or periodically. Messages are lost for one round trip plus " + Reconnect.String(),
-			Params: []Param{{"500ms", "time between resets; without it, there is one reset", "at least 1ms, and less than the fault's duration"}},
-		},
-		shape: targetOrArrow, measure: period,
+		Name: "reset", Needs: CanLink, Usage: []string{"reset(T)", "reset(T, 500ms)", "reset(A -> B, 500ms)"}, Example: "reset(leader, 500ms)",
+		Does:   "Reset connections, once or periodically. Messages are lost for one round trip plus " + Reconnect.String(),
+		Params: []Param{{"500ms", "time between resets; without it, there is one reset", "at least 1ms, and less than the fault's duration"}},
+		shape:  targetOrArrow, measure: period,
 		minDuration: firstChange, minAmount: minPhase,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectPhases(resetPhases),

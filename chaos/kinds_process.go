@@ -16,46 +16,38 @@ const (
 // is active.
 var processKinds = []kind{
 	{
-		Kind: Kind{
-			Name: killName, Needs: CanKill, Usage: []string{"kill(T)"}, Example: "kill(leader)",
-			Does: "Simulate a power loss: writes that were not fsynced are dropped. The node stops immediately, and its connections close. For kill -9, use crash. For a machine that loses power, use host-down(T) + kill(T)",
-		},
+		Name: killName, Needs: CanKill, Usage: []string{"kill(T)"}, Example: "kill(leader)",
+		Does:   "Simulate a power loss: writes that were not fsynced are dropped. The node stops immediately, and its connections close. For kill -9, use crash. For a machine that loses power, use host-down(T) + kill(T)",
 		inject: killNodes,
 		class:  class{Restart: faultkind.AfterPowerLoss, Disables: true},
 		search: search{Weight: 6, Role: faultkind.Process | faultkind.Persistent, Args: (*draw).Some},
 	},
 	{
-		Kind: Kind{
-			Name: hostDownName, Needs: CanHostDown, Usage: []string{"host-down(T)"}, Example: "host-down(leader)",
-			Does: "Simulate a failed machine: its processes die and its address is silent. Peers and clients get no FIN or RST, so they have to wait for their timeouts. " +
-				"Writes that were not fsynced survive, unless the same fault also kills the node, as in host-down(leader) + kill(leader)",
-		},
+		Name: hostDownName, Needs: CanHostDown, Usage: []string{"host-down(T)"}, Example: "host-down(leader)",
+		Does: "Simulate a failed machine: its processes die and its address is silent. Peers and clients get no FIN or RST, so they have to wait for their timeouts. " +
+			"Writes that were not fsynced survive, unless the same fault also kills the node, as in host-down(leader) + kill(leader)",
 		inject: hostDown,
 		class:  class{Restart: faultkind.AfterCrash, Disables: true},
 		search: search{Weight: 2, Role: faultkind.Process | faultkind.Persistent, Args: (*draw).Some},
 	},
 	{
-		Kind: Kind{
-			Name: "restart", Needs: CanKill, Example: "restart(rolling)",
-			Usage: []string{"restart(T)", "restart(T, 1s)", "restart(rolling)", "restart(rolling, graceful, upgrade, order=followers-first, switchover, wait=caught-up)"},
-			Does: "Kill nodes and start them again. With rolling, nodes restart one at a time, each after the previous one has caught up. With " +
-				"graceful, they shut down as for stop instead of losing power. A rolling restart that has steps left when the step's `for` expires is unfinished",
-			Params: slices.Concat([]Param{
-				{"1s", "how long each node stays down; by default it starts again immediately", "more than 0s"},
-				{"upgrade", "the release that the nodes start with", "upgrade for that of the setting upgrade-to, or rollback for the original one"},
-			}, procedureParams),
-		},
+		Name: "restart", Needs: CanKill, Example: "restart(rolling)",
+		Usage: []string{"restart(T)", "restart(T, 1s)", "restart(rolling)", "restart(rolling, graceful, upgrade, order=followers-first, switchover, wait=caught-up)"},
+		Does: "Kill nodes and start them again. With rolling, nodes restart one at a time, each after the previous one has caught up. With " +
+			"graceful, they shut down as for stop instead of losing power. A rolling restart that has steps left when the step's `for` expires is unfinished",
+		Params: slices.Concat([]Param{
+			{"1s", "how long each node stays down; by default it starts again immediately", "more than 0s"},
+			{"upgrade", "the release that the nodes start with", "upgrade for that of the setting upgrade-to, or rollback for the original one"},
+		}, procedureParams),
 		rolling: true, graceful: CanStop, measure: period, options: restartOptions,
 		inject: restartNodes,
 		class:  class{Restart: faultkind.AfterPowerLoss},
 		search: search{Weight: 2, Role: faultkind.Process, Args: (*draw).Some},
 	},
 	{
-		Kind: Kind{
-			Name: "crash-loop", Needs: CanKill, Usage: []string{"crash-loop(T, 500ms)"}, Example: "crash-loop(follower, 500ms)",
-			Does:   "Kill and restart nodes repeatedly",
-			Params: []Param{{"500ms", "uptime before each kill", "at least 1ms"}},
-		},
+		Name: "crash-loop", Needs: CanKill, Usage: []string{"crash-loop(T, 500ms)"}, Example: "crash-loop(follower, 500ms)",
+		Does:    "Kill and restart nodes repeatedly",
+		Params:  []Param{{"500ms", "uptime before each kill", "at least 1ms"}},
 		measure: duration, minAmount: time.Millisecond,
 		inject: crashLoop,
 		class:  class{Restart: faultkind.AfterPowerLoss},

@@ -55,7 +55,7 @@ func TestSiteFaultsGetCapabilities(t *testing.T) {
 	all := withSiteFaults([]kind{
 		{onSite: siteFault[Pauser]{}},
 		{},
-		{Kind: Kind{Needs: CanPause}, onSite: siteFault[Pauser]{}},
+		{Needs: CanPause, onSite: siteFault[Pauser]{}},
 		{onSite: siteFault[Pauser]{}},
 	})
 	for i, want := range []Caps{firstUnnamedCap, 0, CanPause, firstUnnamedCap << 1} {

@@ -22,17 +22,15 @@ const moveSlotsName = "move-slots"
 // shardKinds are the faults that change which shard owns a key.
 var shardKinds = []kind{
 	{
-		Kind: Kind{
-			Name: moveSlotsName, Needs: CanMoveSlots, Example: "move-slots(s1, s2)",
-			Usage: []string{"move-slots()", "move-slots(s1, s2)", "move-slots(s1, s2, 100)"},
-			Does: "Migrate hash slots between shards. They move one at a time, as with redis-cli --cluster reshard. Slots that hold keys " +
-				"move first. If the source runs low on slots, the direction reverses. Another fault may interrupt a migration, which then " +
-				"continues with the new primaries. Healing finishes the open slot, and moves none back",
-			Params: []Param{
-				{"s1", "the source; by default the shard that the target shard stands for", "a shard"},
-				{"s2", "the destination; by default a random one", "another shard"},
-				{"100", "stop after this many slots; by default slots move until the fault is healed", "1 or more"},
-			},
+		Name: moveSlotsName, Needs: CanMoveSlots, Example: "move-slots(s1, s2)",
+		Usage: []string{"move-slots()", "move-slots(s1, s2)", "move-slots(s1, s2, 100)"},
+		Does: "Migrate hash slots between shards. They move one at a time, as with redis-cli --cluster reshard. Slots that hold keys " +
+			"move first. If the source runs low on slots, the direction reverses. Another fault may interrupt a migration, which then " +
+			"continues with the new primaries. Healing finishes the open slot, and moves none back",
+		Params: []Param{
+			{"s1", "the source; by default the shard that the target shard stands for", "a shard"},
+			{"s2", "the destination; by default a random one", "another shard"},
+			{"100", "stop after this many slots; by default slots move until the fault is healed", "1 or more"},
 		},
 		shape: noTarget, measure: &measure{parse: (*parser).move, optional: true},
 		inject: moveSlots,

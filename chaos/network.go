@@ -119,8 +119,8 @@ func newNetworkFault(t Target, f *fault, on [][]int) *networkFault {
 		names = append(slices.Clip(names), Clients)
 	}
 	return &networkFault{
-		linkFaults: linkFaults{linker: t.Cluster.(Linker), names: names, harm: make(map[link]LinkHarm)},
-		kind:       f.kind.Name, on: nodeNamesOf(names, on), arrow: f.arrow, splits: f.kind.shape == sides && !f.namesClients(),
+		linker: t.Cluster.(Linker), names: names, harm: make(map[link]LinkHarm),
+		kind: f.kind.Name, on: nodeNamesOf(names, on), arrow: f.arrow, splits: f.kind.shape == sides && !f.namesClients(),
 	}
 }
 

@@ -41,7 +41,7 @@ func (p *parser) stage() (s stage, err error) {
 		s.until, s.lasts, err = p.afterEvent()
 		return s, err
 	}
-	s.lasts, err = p.lasts(&kind{Kind: Kind{Usage: []string{Compositions()[1].Usage}}})
+	s.lasts, err = p.lasts(&kind{Usage: []string{Compositions()[1].Usage}})
 	return s, err
 }
 
@@ -65,7 +65,7 @@ func (p *parser) afterEvent() (event string, d time.Duration, err error) {
 		return event, 0, nil
 	}
 	first := p.tok
-	if d, err = p.duration(&kind{Kind: Kind{Usage: []string{untilUsage}}}); err != nil || d <= 0 {
+	if d, err = p.duration(&kind{Usage: []string{untilUsage}}); err != nil || d <= 0 {
 		return "", 0, p.fail(first.pos, "found %s after until: %s", first, want)
 	}
 	if p.acceptWord("after") {
@@ -96,7 +96,7 @@ func (p *parser) acceptWord(text string) bool {
 
 // alternatives parses name(faults, faults).
 func (p *parser) alternatives(name string) ([]Fault, error) {
-	k := &kind{Kind: Kind{Name: name, Usage: []string{name + "(F, G)"}}}
+	k := &kind{Name: name, Usage: []string{name + "(F, G)"}}
 	start := p.tok.pos
 	p.advance()
 	if err := p.expect("(", k); err != nil {

@@ -57,7 +57,7 @@ func (p *parser) procedureOption(f *fault) error {
 
 // trigger parses "at(step, faults for 3s)" after the planned maintenance f.
 func (p *parser) trigger(f *fault) error {
-	k := &kind{Kind: Kind{Usage: []string{triggerUsage}}}
+	k := &kind{Usage: []string{triggerUsage}}
 	if f.trigger != nil || p.inTrigger || p.inPoint {
 		return p.fail(p.tok.pos, "at(…) cannot be repeated or nested: want %s, where G may be several faults joined by +", triggerUsage)
 	}

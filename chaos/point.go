@@ -56,14 +56,12 @@ func pointNames() []string {
 
 // failpointKind is the entry for at(…) in the table of faults.
 var failpointKind = kind{
-	Kind: Kind{
-		Name: "at", Needs: CanPoint, Usage: []string{"at(P, F)"}, Example: "at(prepared, kill(coordinator))",
-		Does: "Inject faults at a failpoint in the protocol. The next node to reach P is held there while F is injected. The step's `for` " +
-			"sets how long F lasts, and also how long to wait for a node to reach P",
-		Params: []Param{
-			{"P", "failpoint", "one that the system supports"},
-			{"F", "faults to inject", "one fault, or several joined by +; no sequence, one-of, each-of or nested at"},
-		},
+	Name: "at", Needs: CanPoint, Usage: []string{"at(P, F)"}, Example: "at(prepared, kill(coordinator))",
+	Does: "Inject faults at a failpoint in the protocol. The next node to reach P is held there while F is injected. The step's `for` " +
+		"sets how long F lasts, and also how long to wait for a node to reach P",
+	Params: []Param{
+		{"P", "failpoint", "one that the system supports"},
+		{"F", "faults to inject", "one fault, or several joined by +; no sequence, one-of, each-of or nested at"},
 	},
 	group:  "Failpoints",
 	search: search{Role: faultkind.Modifier},

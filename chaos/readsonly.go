@@ -18,14 +18,12 @@ const readsOnlyName = "reads-only"
 // loadKinds are the faults that change the load and not the system.
 var loadKinds = []kind{
 	{
-		Kind: Kind{
-			Name: readsOnlyName, Usage: []string{"reads-only(T)"}, Example: "reads-only(leader)",
-			Does: "Send nodes only reads, of keys that the other nodes are writing. Use it with another fault, as in " +
-				"isolate(leader) + reads-only(leader): many deposed leaders serve stale reads only until they hold an uncommitted write. " +
-				"The other fault then waits up to 1 s for a moment at which no write is in flight. " +
-				"Write downtime then includes time in which only these nodes could have served writes. " +
-				"It is not supported with load agents, a retry policy, or a route other than nodes",
-		},
+		Name: readsOnlyName, Usage: []string{"reads-only(T)"}, Example: "reads-only(leader)",
+		Does: "Send nodes only reads, of keys that the other nodes are writing. Use it with another fault, as in " +
+			"isolate(leader) + reads-only(leader): many deposed leaders serve stale reads only until they hold an uncommitted write. " +
+			"The other fault then waits up to 1 s for a moment at which no write is in flight. " +
+			"Write downtime then includes time in which only these nodes could have served writes. " +
+			"It is not supported with load agents, a retry policy, or a route other than nodes",
 		check: checkReadsOnly, inject: sendReadsOnly,
 		search: search{MinNodes: 2, Role: faultkind.Modifier},
 		effect: faultkind.Unharmed,

@@ -18,22 +18,18 @@ const maxRequests = 1_000_000
 // requestKinds send requests at a stage of a sequence, whose time is not known in advance.
 var requestKinds = []kind{
 	{
-		Kind: Kind{
-			Name: faultkind.Requests, Needs: CanLink, Usage: []string{"requests(T, 20)"}, Example: "requests(leader, 20)",
-			Does: "Send nodes extra requests of the workload. Use it with a network fault, as in isolate(leader) + requests(leader, 20). " +
-				fmt.Sprintf("They are sent at up to %d per second, until the fault is healed. ", faultkind.RequestRate) +
-				"It is not supported on an existing cluster, or with load agents, a retry policy, a route other than nodes, or the workload messages",
-			Params: []Param{{"20", "requests for each node", "1 to " + thousands(maxRequests)}},
-		},
+		Name: faultkind.Requests, Needs: CanLink, Usage: []string{"requests(T, 20)"}, Example: "requests(leader, 20)",
+		Does: "Send nodes extra requests of the workload. Use it with a network fault, as in isolate(leader) + requests(leader, 20). " +
+			fmt.Sprintf("They are sent at up to %d per second, until the fault is healed. ", faultkind.RequestRate) +
+			"It is not supported on an existing cluster, or with load agents, a retry policy, a route other than nodes, or the workload messages",
+		Params:  []Param{{"20", "requests for each node", "1 to " + thousands(maxRequests)}},
 		measure: requestCount, inject: sendRequests,
 		effect: faultkind.Unharmed,
 	},
 	{
-		Kind: Kind{
-			Name: faultkind.ReadKeys, Needs: CanLink, Usage: []string{"read-keys(T)"}, Example: "read-keys(follower)",
-			Does: "Read the workload's keys at each of the nodes. These are the keys that it has tried to write so far, " +
-				"outside transactions. The rate and the limits are those of requests",
-		},
+		Name: faultkind.ReadKeys, Needs: CanLink, Usage: []string{"read-keys(T)"}, Example: "read-keys(follower)",
+		Does: "Read the workload's keys at each of the nodes. These are the keys that it has tried to write so far, " +
+			"outside transactions. The rate and the limits are those of requests",
 		inject: sendRequests,
 		effect: faultkind.Unharmed,
 	},

@@ -37,30 +37,24 @@ type Pauser interface {
 // signalKinds are the faults that signal a process and leave its machine running.
 var signalKinds = []kind{
 	{
-		Kind: Kind{
-			Name: "crash", Needs: CanCrash, Usage: []string{"crash(T)", "crash(T, postgresql)"}, Example: "crash(leader)",
-			Does:   "Kill processes with SIGKILL (kill -9). Everything that they wrote survives, fsynced or not. The machine keeps running, so peers and clients see their connections close at once. For a failed machine, use host-down",
-			Params: []Param{{"postgresql", "the only process to kill; by default, all processes of the node. Healing starts it again, unless it has a supervisor, such as Patroni", "a process of the server, such as patroni, postgresql, etcd, redis or sentinel"}},
-		},
+		Name: "crash", Needs: CanCrash, Usage: []string{"crash(T)", "crash(T, postgresql)"}, Example: "crash(leader)",
+		Does:    "Kill processes with SIGKILL (kill -9). Everything that they wrote survives, fsynced or not. The machine keeps running, so peers and clients see their connections close at once. For a failed machine, use host-down",
+		Params:  []Param{{"postgresql", "the only process to kill; by default, all processes of the node. Healing starts it again, unless it has a supervisor, such as Patroni", "a process of the server, such as patroni, postgresql, etcd, redis or sentinel"}},
 		measure: processName,
 		inject:  crashNodes,
 		class:   class{Restart: faultkind.AfterCrash, Disables: true},
 		search:  search{Weight: 4, Role: faultkind.Process | faultkind.Persistent, Args: (*draw).Some},
 	},
 	{
-		Kind: Kind{
-			Name: "stop", Needs: CanStop, Usage: []string{"stop(T)"}, Example: "stop(leader)",
-			Does: "Shut nodes down gracefully, as for maintenance. A leader may transfer its leadership first",
-		},
+		Name: "stop", Needs: CanStop, Usage: []string{"stop(T)"}, Example: "stop(leader)",
+		Does:   "Shut nodes down gracefully, as for maintenance. A leader may transfer its leadership first",
 		inject: stopNodes,
 		class:  class{Restart: faultkind.AfterCrash, Disables: true},
 		search: search{Weight: 1, Role: faultkind.Process, Args: (*draw).Some},
 	},
 	{
-		Kind: Kind{
-			Name: "pause", Needs: CanPause, Usage: []string{"pause(T)"}, Example: "pause(leader)",
-			Does: "Freeze processes, as SIGSTOP does. Their connections stay open. In-process nodes need virtual time",
-		},
+		Name: "pause", Needs: CanPause, Usage: []string{"pause(T)"}, Example: "pause(leader)",
+		Does: "Freeze processes, as SIGSTOP does. Their connections stay open. In-process nodes need virtual time",
 		onSite: siteFault[Pauser]{
 			apply:    func(host Pauser, node string, _ amount) error { return host.Pause(node) },
 			heal:     Pauser.Resume,

@@ -28,11 +28,9 @@ type CPUUsage struct {
 }
 
 var throttleKinds = []kind{{
-	Kind: Kind{
-		Name: "throttle", Needs: CanThrottle, Usage: []string{"throttle(T, 0.1)"}, Example: "throttle(leader, 0.1)",
-		Does:   "Limit the CPU time of each node, as a container's limit does. Of several limits, including cpu.limit, the lowest applies. A restarted node is still limited. In-process nodes need virtual time and cpu.model",
-		Params: []Param{{"0.1", "quota in CPUs: 0.1 is 10ms of CPU time per 100ms", quotaRange()}},
-	},
+	Name: "throttle", Needs: CanThrottle, Usage: []string{"throttle(T, 0.1)"}, Example: "throttle(leader, 0.1)",
+	Does:    "Limit the CPU time of each node, as a container's limit does. Of several limits, including cpu.limit, the lowest applies. A restarted node is still limited. In-process nodes need virtual time and cpu.model",
+	Params:  []Param{{"0.1", "quota in CPUs: 0.1 is 10ms of CPU time per 100ms", quotaRange()}},
 	measure: cpuQuota,
 	onSite:  throttleFault{},
 	search: search{

@@ -21,7 +21,7 @@ func TestSelector(t *testing.T) {
 	if code != exit.OK || strings.Count(out, "kind: ") != 1 || !strings.Contains(out, "kind: Job\n") {
 		t.Errorf("exit code %d: %s%s", code, out, errs)
 	}
-	c := run.Command{Scenario: "servers", Systems: []string{"etcd"}, PodFlags: run.PodFlags{Selector: "app=mine"}}
+	c := run.Command{Scenario: "servers", Systems: []string{"etcd"}, Selector: "app=mine"}
 	s, err := c.Effective()
 	if err != nil {
 		t.Fatal(err)

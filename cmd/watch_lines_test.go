@@ -52,7 +52,7 @@ func patternOf(sample string) string {
 }
 
 func sampleOutage(what string) prober.Outage {
-	gap := outage.Gap{Outage: outage.Outage{To: sampleLength}, Lower: sampleLength - sampleError, Upper: sampleLength + sampleError}
+	gap := outage.Gap{To: sampleLength, Lower: sampleLength - sampleError, Upper: sampleLength + sampleError}
 	return prober.Outage{Gap: gap, What: what}
 }
 
@@ -76,7 +76,7 @@ var lineForms = sync.OnceValue(func() (all []lineForm) {
 		add(exact.Beginning(), lineForm{began: true})
 		add(failing.Beginning(), lineForm{began: true})
 	}
-	add(prober.Notice{Incident: results.Incident{Kind: results.NewConnectionsDown}, Began: true}.String(), lineForm{began: true})
+	add(prober.Notice{Kind: results.NewConnectionsDown, Began: true}.String(), lineForm{began: true})
 	return all
 })
 
@@ -129,10 +129,10 @@ func (f lineForm) parse(at time.Time, text string) outageLine {
 	for i, value := range f.FindStringSubmatch(text) {
 		values[f.SubexpNames()[i]] = value
 	}
-	l := outageLine{began: f.began, text: text, rounding: time.Millisecond / 2}
-	l.period = period{at, at.Add(printedDuration(values["length"]))}
-	l.what = values["what"]
-	l.within = printedDuration(values["within"])
+	l := outageLine{began: f.began, text: text, rounding: time.Millisecond / 2,
+		period: period{at, at.Add(printedDuration(values["length"]))},
+		what:   values["what"],
+		within: printedDuration(values["within"])}
 	if values["lower"] != "" {
 		l.within = max(l.length()-printedDuration(values["lower"]), printedDuration(values["upper"])-l.length())
 	}

@@ -85,7 +85,7 @@ func (c *etcdCluster) partitionLeader(t *testing.T, p *watchProcess, hold time.D
 	leader := c.leader(t)
 	node := slices.Index(c.Nodes(), leader)
 	heal := c.cut(t, leader)
-	isolated := knownFault{name: "the isolation of " + leader, period: period{from: time.Now()}}
+	isolated := knownFault{name: "the isolation of " + leader, from: time.Now()}
 	election := c.awaitElection(t, leader)
 	others := slices.Delete(slices.Clone(c.urls), node, node+1)
 	c.awaitProbes(t, others...)

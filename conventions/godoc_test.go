@@ -91,7 +91,7 @@ func withObjects(t *testing.T, f *file) *ast.File {
 // go doc does not show the fields behind an alias, so the comments of the central aliases list them.
 func TestAliasesListTheirMainFields(t *testing.T) {
 	item := regexp.MustCompile(`(?m)^ +- ([\w, ]+):`)
-	for _, name := range strings.Fields("Input Counts Quantiles Outages Outage Episode Stretches Writes Check Gate") {
+	for name := range strings.FieldsSeq("Input Counts Quantiles Outages Outage Episode Stretches Writes Check Gate") {
 		alias, comment := findType(t, "analysis", name)
 		target := alias.Type.(*ast.SelectorExpr)
 		spec, _ := findType(t, "analysis/internal/"+target.X.(*ast.Ident).Name, target.Sel.Name)

@@ -146,7 +146,7 @@ func (r importRules) forbidsLibrary(dir, imported string, test bool) string {
 // loopholes lists the entries of the tables that would let an import against the flow pass.
 func (r importRules) loopholes() (out []string) {
 	for i, l := range r.layers {
-		for _, entry := range strings.Fields(l.dirs) {
+		for entry := range strings.FieldsSeq(l.dirs) {
 			dir := strings.TrimSuffix(entry, "/...")
 			if l.side == shared && !covers("internal/... "+sharedPackages, dir) {
 				out = append(out, fmt.Sprintf("layer %q has %s, but the only exported packages that both sides share are %s", l.name, entry, sharedPackages))
@@ -175,7 +175,7 @@ func (r importRules) loopholes() (out []string) {
 // stale lists the entries of the tables that are no longer needed.
 func (r importRules) stale(ps []*pkg) (out []string) {
 	for _, l := range r.layers {
-		for _, entry := range strings.Fields(l.dirs) {
+		for entry := range strings.FieldsSeq(l.dirs) {
 			if !slices.ContainsFunc(ps, func(p *pkg) bool { return covers(entry, p.dir) }) {
 				out = append(out, fmt.Sprintf("layer %q has %s, which is no package", l.name, entry))
 			}
@@ -206,7 +206,7 @@ func (r importRules) stale(ps []*pkg) (out []string) {
 func (r importRules) layerOf(dir string) int {
 	found, best := -1, ""
 	for i, l := range r.layers {
-		for _, entry := range strings.Fields(l.dirs) {
+		for entry := range strings.FieldsSeq(l.dirs) {
 			if entry == dir {
 				return i
 			}

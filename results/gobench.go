@@ -66,14 +66,15 @@ func WriteBench(path string, m Machine, lines []BenchLine) error {
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 func (l BenchLine) text(words map[Setting]string) string {
-	name := "BenchmarkRun"
+	var name strings.Builder
+	name.WriteString("BenchmarkRun")
 	for _, s := range l.Name {
 		if s.Value != "" {
-			name += "/" + benchWord(s.Key) + "=" + words[s]
+			name.WriteString("/" + benchWord(s.Key) + "=" + words[s])
 		}
 	}
 	var b strings.Builder
-	b.WriteString(labelname.WithoutProcs(name) + " 1")
+	b.WriteString(labelname.WithoutProcs(name.String()) + " 1")
 	for _, v := range l.Values {
 		if !math.IsNaN(v.Value) && !math.IsInf(v.Value, 0) {
 			fmt.Fprintf(&b, " %s %s", strconv.FormatFloat(v.Value, 'g', -1, 64), v.Unit)

@@ -243,8 +243,7 @@ func TestForeignFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err := Open(dir)
-		var format *FormatError
-		if !errors.As(err, &format) {
+		if _, ok := errors.AsType[*FormatError](err); !ok {
 			t.Errorf("%q: %v, want a *FormatError", content, err)
 		}
 		messages.Error(t, fmt.Sprintf("manifest %#q", content), err)
@@ -258,8 +257,7 @@ func TestForeignFiles(t *testing.T) {
 		"{\"schema\":1,\"holds\":\"faults\"}\n7",
 	} {
 		_, err := parseLines[bench.Interval]("x", "faults", strings.NewReader(content))
-		var format *FormatError
-		if !errors.As(err, &format) {
+		if _, ok := errors.AsType[*FormatError](err); !ok {
 			t.Errorf("%q: %v, want a *FormatError", content, err)
 		}
 		messages.Error(t, fmt.Sprintf("faults %#q", content), err)

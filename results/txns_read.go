@@ -35,7 +35,7 @@ func ReadTxns(path string) iter.Seq2[bench.TxnRecord, error] {
 
 // parseTxns yields the records in r, followed by an error if there is one.
 func parseTxns(path string, r io.ReaderAt, size int64, yield func(bench.TxnRecord, error) bool) {
-	t := &txnReader{columnReader: columnReader[txnRow]{path: path, what: "transactions file"}}
+	t := &txnReader{path: path, what: "transactions file"}
 	err := t.open(r, size, append(columnNames(microColumns), listColumn))
 	if err != nil {
 		yield(bench.TxnRecord{}, err)

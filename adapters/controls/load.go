@@ -15,9 +15,7 @@ const listKeys = 8
 // replicated returns three replicas under reads and writes.
 func replicated(seed uint64, machine step.New, clients int) sim.Config {
 	cfg := sim.Config{
-		ClusterConfig: sim.ClusterConfig{
-			Nodes: 3, New: machine, Seed: seed, HeartbeatTicks: 2, ElectionTicks: 10, Tick: 5 * time.Millisecond,
-		},
+		Nodes: 3, New: machine, Seed: seed, HeartbeatTicks: 2, ElectionTicks: 10, Tick: 5 * time.Millisecond,
 		Clients: clients,
 	}
 	cfg.Registers(3)
@@ -53,10 +51,8 @@ const finalID = 1 << 40
 func partitioned(seed uint64, machine step.New) sim.Config {
 	const clients = 4
 	cfg := sim.Config{
-		ClusterConfig: sim.ClusterConfig{
-			Nodes: 3, New: machine, Seed: seed, HeartbeatTicks: 3, ElectionTicks: 12, Tick: 5 * time.Millisecond,
-			Batch: replica.Batch{SnapshotEvery: 15},
-		},
+		Nodes: 3, New: machine, Seed: seed, HeartbeatTicks: 3, ElectionTicks: 12, Tick: 5 * time.Millisecond,
+		Batch:   replica.Batch{SnapshotEvery: 15},
 		Clients: clients,
 		Source: func(i int) bench.Source {
 			return &appends{rand.New(rand.NewPCG(seed, uint64(i))), uint64(i + 1), clients}

@@ -18,11 +18,9 @@ import (
 // storm configures a short simulation with frequent crashes and network partitions.
 func storm(seed uint64, machine step.New, nodes int) sim.Config {
 	cfg := sim.Config{
-		ClusterConfig: sim.ClusterConfig{
-			Nodes: nodes, New: machine, Seed: seed,
-			HeartbeatTicks: 2, ElectionTicks: 10, Tick: 5 * time.Millisecond,
-			Batch: replica.Batch{SnapshotEvery: seed % 3 * 10, Trailing: 3},
-		},
+		Nodes: nodes, New: machine, Seed: seed,
+		HeartbeatTicks: 2, ElectionTicks: 10, Tick: 5 * time.Millisecond,
+		Batch:    replica.Batch{SnapshotEvery: seed % 3 * 10, Trailing: 3},
 		Network:  sim.Network{Jitter: time.Millisecond, Drop: 0.02, Duplicate: 0.02},
 		Clients:  4,
 		Duration: 2 * time.Second,

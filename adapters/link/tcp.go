@@ -135,7 +135,7 @@ func (l *link) drained() time.Duration {
 // wakeAt schedules a call of [stream.onWakeUp].
 func (f *Fabric) wakeAt(at time.Duration, s *stream) {
 	f.timers.sent++
-	f.timers.late.push(lateMessage{message: message{due: at, payload: s, number: f.timers.sent}})
+	f.timers.late.push(lateMessage{due: at, payload: s, number: f.timers.sent})
 	if f.reschedule(f.timers) {
 		f.waiter.wake()
 	}

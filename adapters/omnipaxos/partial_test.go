@@ -73,7 +73,7 @@ func (c *testCluster) keepLinks(pass func(a, b int) bool) {
 // parseLinks keeps only the listed links, such as "n1-n2 n2-n3", or "all".
 func (c *testCluster) parseLinks(text string) error {
 	left := make(map[[2]int]bool)
-	for _, f := range strings.Fields(text) {
+	for f := range strings.FieldsSeq(text) {
 		var a, b int
 		if _, err := fmt.Sscanf(f, "n%d-n%d", &a, &b); err != nil && f != "all" {
 			return fmt.Errorf("%q: want a link such as n1-n2, or all", f)

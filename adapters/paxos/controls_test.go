@@ -16,10 +16,8 @@ import (
 // stormy returns a random fault schedule that depends only on the seed.
 func stormy(seed uint64, machine step.New) sim.Config {
 	cfg := sim.Config{
-		ClusterConfig: sim.ClusterConfig{
-			Nodes: 3, New: machine, Seed: seed, HeartbeatTicks: 2, ElectionTicks: 10,
-			Batch: replica.Batch{MaxEntries: 16, SnapshotEvery: 200, Trailing: 20},
-		},
+		Nodes: 3, New: machine, Seed: seed, HeartbeatTicks: 2, ElectionTicks: 10,
+		Batch:    replica.Batch{MaxEntries: 16, SnapshotEvery: 200, Trailing: 20},
 		Network:  sim.Network{Jitter: time.Millisecond, Drop: 0.02, Duplicate: 0.02},
 		Clients:  6,
 		Duration: 4 * time.Second,

@@ -50,7 +50,7 @@ func (m *rules) Begin(o *commit.Open) {
 func (m *rules) sendRequest(o *commit.Open, i int, wide bool) {
 	coordinationOf(o).asked.add(o.Txn.Participants[i])
 	m.send(o.Txn.Participants[i], &request{
-		Prepare: commit.Prepare{Part: o.Parts[i], Low: m.lows[m.self]}, floor: m.floors[m.self], wide: wide,
+		Part: o.Parts[i], Low: m.lows[m.self], floor: m.floors[m.self], wide: wide,
 	})
 }
 

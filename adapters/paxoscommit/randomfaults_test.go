@@ -44,10 +44,8 @@ func randomFaults(seed uint64) sim.Config {
 	f := r.IntN(3)
 	nodes := max(2+r.IntN(3), 2*f+1)
 	cfg := sim.Config{
-		ClusterConfig: sim.ClusterConfig{
-			Nodes: nodes, Seed: seed, New: paxoscommit.New(paxoscommit.Config{F: f}),
-			HeartbeatTicks: 4, ElectionTicks: 20,
-		},
+		Nodes: nodes, Seed: seed, New: paxoscommit.New(paxoscommit.Config{F: f}),
+		HeartbeatTicks: 4, ElectionTicks: 20,
 		Network: sim.Network{Jitter: time.Duration(r.IntN(2000)) * time.Microsecond, Drop: float64(r.IntN(3)) * 0.03, Duplicate: float64(r.IntN(3)) * 0.03},
 		Clients: 3, Pause: 4 * time.Millisecond, Abandon: 300 * time.Millisecond,
 		Source: func(i int) bench.Source {

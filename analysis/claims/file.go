@@ -58,7 +58,7 @@ func Parse(file string, data []byte, cat scenario.Catalog) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := decoder{Reader: tree.Reader{File: file}, cat: cat}
+	d := decoder{File: file, cat: cat}
 	if root != nil {
 		d.Fields(root, "the file", func(k, v *yaml.Node) {
 			if k.Value != "claims" {

@@ -158,11 +158,12 @@ func environmentDifferences(a, b *results.Manifest) []string {
 		}
 	}
 	machine := func(m *results.Manifest) string {
-		kernel := m.Machine.Kernel
+		var kernel strings.Builder
+		kernel.WriteString(m.Machine.Kernel)
 		for _, k := range m.Kernels {
-			kernel += ", then " + k.Release
+			kernel.WriteString(", then " + k.Release)
 		}
-		return fmt.Sprintf("%s with %d cores, %s, %s", m.Machine.CPU, m.Machine.Cores, kernel, m.Machine.Filesystem)
+		return fmt.Sprintf("%s with %d cores, %s, %s", m.Machine.CPU, m.Machine.Cores, kernel.String(), m.Machine.Filesystem)
 	}
 	program := func(m *results.Manifest) string {
 		v := m.Versions

@@ -185,7 +185,7 @@ func TestFile(t *testing.T) {
 	if _, err := Read(path); err == nil || !strings.Contains(err.Error(), "nines report") {
 		t.Errorf("missing file: %v, want a hint at the command that creates it", err)
 	}
-	list := []Keyed{{Key{Fault: "kill(leader)"}, Observation{Trial: "a-1", Bit: true, Valid: true, Figures: Figures[Bound]{Out: Bound{900, true}}}}}
+	list := []Keyed{{Key{Fault: "kill(leader)"}, Observation{Trial: "a-1", Bit: true, Valid: true, Out: Bound{900, true}}}}
 	want := Analyze(list)
 	if err := want.Write(path); err != nil {
 		t.Fatal(err)

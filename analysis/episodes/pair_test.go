@@ -10,7 +10,7 @@ import (
 // outagesOf returns one trial's episodes with the given downtimes.
 func outagesOf(k Key, values ...Bound) (out []Keyed) {
 	for i, v := range values {
-		o := Observation{Trial: k.System, Bit: true, Valid: true, Verdict: "ok", Figures: Figures[Bound]{Out: v}}
+		o := Observation{Trial: k.System, Bit: true, Valid: true, Verdict: "ok", Out: v}
 		o.At = analysis.MS(i)
 		out = append(out, Keyed{k, o})
 	}

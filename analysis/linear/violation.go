@@ -2,6 +2,7 @@ package linear
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"nines/bench"
@@ -65,14 +66,15 @@ func (h *history) swappedTwice(c, a, b int32) {
 func (h *history) swapCycle(c int32) {
 	h.markIllegal(cycleOfSwaps, h.clusters[c].root, h.writer(c).Sent, func() (string, []int) {
 		t := h.explainer()
-		why := fmt.Sprintf("%s: these swaps form a cycle, each replacing a value that another of them wrote:", h.key(c))
+		var why strings.Builder
+		fmt.Fprintf(&why, "%s: these swaps form a cycle, each replacing a value that another of them wrote:", h.key(c))
 		for at, sep := c, " "; ; sep = ", " {
-			why += sep + t.describe(h.clusters[at].writer)
+			why.WriteString(sep + t.describe(h.clusters[at].writer))
 			if op := h.clusters[at].first.op; op != none && h.writer(at).Outcome == bench.Unknown {
-				why += " (which " + t.describe(op) + " found)"
+				why.WriteString(" (which " + t.describe(op) + " found)")
 			}
 			if at = h.clusters[at].next; at == c {
-				return t.witness(why)
+				return t.witness(why.String())
 			}
 		}
 	})
@@ -111,27 +113,28 @@ func (h *history) conflict(x, y int32) {
 	h.markIllegal(kind, a.root, max(a.last.at, b.last.at), func() (string, []int) {
 		h.simplify(&a, &b)
 		t := h.explainer()
-		why := fmt.Sprintf("%s: %s began after %s had finished, so ", h.key(a.root), t.describe(a.last.op), t.describe(b.first.op))
+		var why strings.Builder
+		fmt.Fprintf(&why, "%s: %s began after %s had finished, so ", h.key(a.root), t.describe(a.last.op), t.describe(b.first.op))
 		order := h.valuePhrase(a.last.cluster) + " came after " + h.valuePhrase(b.first.cluster)
 		switch {
 		case kind == blockBeforeInitial && h.isAbsent(a.last.cluster):
-			why += "the key was absent again after it had " + h.valuePhrase(b.first.cluster)
+			why.WriteString("the key was absent again after it had " + h.valuePhrase(b.first.cluster))
 		case kind == blockBeforeInitial && h.isAbsent(a.first.cluster):
-			why += order + ", although the key was absent only at first"
+			why.WriteString(order + ", although the key was absent only at first")
 		case kind == blockBeforeInitial:
-			why += order + ", although the key's initial value was " + h.value(a.first.cluster)
+			why.WriteString(order + ", although the key's initial value was " + h.value(a.first.cluster))
 		default:
-			why += order
-			why += fmt.Sprintf("; but %s had finished before %s began, so %s came before %s",
+			why.WriteString(order)
+			fmt.Fprintf(&why, "; but %s had finished before %s began, so %s came before %s",
 				t.describe(a.first.op), t.describe(b.last.op), h.valuePhrase(a.first.cluster), h.valuePhrase(b.last.cluster))
 		}
 		for _, z := range [...]*block{&a, &b} {
 			if z.first.cluster != z.last.cluster {
-				why += fmt.Sprintf("; and an unbroken chain of swaps leads from %s to %s", h.valuePhrase(t.head(z)), h.valuePhrase(t.tail(z)))
+				fmt.Fprintf(&why, "; and an unbroken chain of swaps leads from %s to %s", h.valuePhrase(t.head(z)), h.valuePhrase(t.tail(z)))
 			}
 			t.segment(t.head(z), t.tail(z))
 		}
-		return t.witness(why)
+		return t.witness(why.String())
 	})
 }
 

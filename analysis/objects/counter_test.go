@@ -71,7 +71,7 @@ func TestAnyAddsAgainstPorcupine(t *testing.T) {
 }
 
 func counted(sent, done int, kind bench.Kind, found uint64) event {
-	return event{Micro: bench.Micro{Kind: kind, Key: 1, Arg: 1}, sent: sent, done: done, outcome: bench.OK, found: bench.Found{Value: found}}
+	return event{Kind: kind, Key: 1, Arg: 1, sent: sent, done: done, outcome: bench.OK, found: bench.Found{Value: found}}
 }
 
 func lost(e event) event {

@@ -39,7 +39,7 @@ func TestQueuesAgainstPorcupine(t *testing.T) {
 }
 
 func queued(sent, done int, kind bench.Kind, element uint64) event {
-	e := event{Micro: bench.Micro{Kind: kind, Key: 1}, sent: sent, done: done, outcome: bench.OK}
+	e := event{Kind: kind, Key: 1, sent: sent, done: done, outcome: bench.OK}
 	if kind == bench.Append {
 		e.Arg = element
 	} else {
@@ -49,7 +49,7 @@ func queued(sent, done int, kind bench.Kind, element uint64) event {
 }
 
 func leftOver(sent, done int, es ...uint64) event {
-	return event{Micro: bench.Micro{Kind: bench.List, Key: 1}, sent: sent, done: done, outcome: bench.OK, found: bench.Found{List: es}, final: true}
+	return event{Kind: bench.List, Key: 1, sent: sent, done: done, outcome: bench.OK, found: bench.Found{List: es}, final: true}
 }
 
 func TestQueueViolations(t *testing.T) {

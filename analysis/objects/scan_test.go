@@ -81,11 +81,11 @@ func TestScansAgainstPorcupine(t *testing.T) {
 }
 
 func inserted(sent, done int, key, id uint64) event {
-	return event{Micro: bench.Micro{Kind: bench.Write, Key: key, Arg: id}, sent: sent, done: done, outcome: bench.OK}
+	return event{Kind: bench.Write, Key: key, Arg: id, sent: sent, done: done, outcome: bench.OK}
 }
 
 func scanned(sent, done int, from, n uint64, ids ...uint64) event {
-	return event{Micro: bench.Micro{Kind: bench.Scan, Key: from, Arg: n}, sent: sent, done: done, outcome: bench.OK, found: bench.Found{List: ids}}
+	return event{Kind: bench.Scan, Key: from, Arg: n, sent: sent, done: done, outcome: bench.OK, found: bench.Found{List: ids}}
 }
 
 func TestScanViolations(t *testing.T) {

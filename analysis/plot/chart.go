@@ -157,7 +157,7 @@ func (c Chart) captionLines(f Format) []string {
 }
 
 func (c Chart) legendHeight(f Format) vg.Length {
-	dc := draw.Canvas{Rectangle: vg.Rectangle{Max: vg.Point{X: f.Width - 2*f.margin()}}}
+	dc := draw.Canvas{Max: vg.Point{X: f.Width - 2*f.margin()}}
 	c.legend(&dc, f, false)
 	return -dc.Max.Y
 }
@@ -202,9 +202,8 @@ func (c Chart) legend(dc *draw.Canvas, f Format, visible bool) {
 			x, y = dc.Min.X, y-rowHeight
 		}
 		if visible {
-			k.mark(draw.Canvas{Canvas: dc.Canvas, Rectangle: vg.Rectangle{
-				Min: vg.Point{X: x, Y: y - f.length(0.1)}, Max: vg.Point{X: x + swatch, Y: y + f.length(0.75)},
-			}})
+			k.mark(draw.Canvas{Canvas: dc.Canvas,
+				Min: vg.Point{X: x, Y: y - f.length(0.1)}, Max: vg.Point{X: x + swatch, Y: y + f.length(0.75)}})
 			label.draw(*dc, vg.Point{X: x + swatch + f.length(0.4), Y: y + label.ascent()})
 		}
 		x += w + space

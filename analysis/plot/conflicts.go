@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"golang.org/x/image/font"
 	"gonum.org/v1/plot/vg"
@@ -122,14 +123,15 @@ func (panel conflictPanel) draw(dc draw.Canvas, f Format, most xy) {
 }
 
 func conflictsAlt(panels []conflictPanel) string {
-	alt := "Latency by share of conflicting commands."
+	var alt strings.Builder
+	alt.WriteString("Latency by share of conflicting commands.")
 	for _, panel := range panels {
 		for _, c := range panel.curves {
 			for _, i := range []int{0, len(c.p50) - 1} {
-				alt += fmt.Sprintf(" %s, %s, %s conflicts: p50 %s, p99 %s.",
+				fmt.Fprintf(&alt, " %s, %s, %s conflicts: p50 %s, p99 %s.",
 					panel.region, c.label(), formatPercent(c.p50[i].X), formatMS(c.p50[i].Y), formatMS(c.p99[i].Y))
 			}
 		}
 	}
-	return alt
+	return alt.String()
 }

@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"golang.org/x/image/font"
 	gonum "gonum.org/v1/plot"
@@ -104,11 +105,12 @@ func (s System) markedLine(points []xy) plotter {
 }
 
 func contentionAlt(curves []contentionCurve) string {
-	alt := "Commits and aborts by number of accounts."
+	var alt strings.Builder
+	alt.WriteString("Commits and aborts by number of accounts.")
 	for _, c := range curves {
 		for i, p := range c.commits {
-			alt += fmt.Sprintf(" %s with %.0f accounts: %s commits per second, %.0f%% aborts.", c.label(), p.X, Three(p.Y), 100*c.aborts[i].Y)
+			fmt.Fprintf(&alt, " %s with %.0f accounts: %s commits per second, %.0f%% aborts.", c.label(), p.X, Three(p.Y), 100*c.aborts[i].Y)
 		}
 	}
-	return alt
+	return alt.String()
 }

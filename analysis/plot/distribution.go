@@ -178,15 +178,16 @@ func outageBasis(lines []outageCurve) string {
 }
 
 func outageAlt(class FaultClass, lines []outageCurve) string {
-	alt := "Distribution of downtime under " + class.Name + "."
+	var alt strings.Builder
+	alt.WriteString("Distribution of downtime under " + class.Name + ".")
 	for _, l := range lines {
 		median := "longer than was observed"
 		if m := l.group.Out.Median.Value; !math.IsInf(m, 1) {
 			median = Time(analysis.MS(m))
 		}
-		alt += fmt.Sprintf(" %s: median %s.", l.legendText(), median)
+		fmt.Fprintf(&alt, " %s: median %s.", l.legendText(), median)
 	}
-	return alt
+	return alt.String()
 }
 
 // An outageAxis is a time axis in ms. It is logarithmic if the outages differ by more than a factor of

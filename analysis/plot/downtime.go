@@ -182,9 +182,10 @@ func worstCaseMark(c draw.Canvas, at vg.Point) {
 }
 
 func downtimeAlt(ps []*project.Projection) string {
-	alt := "Expected downtime per year, with its 95% confidence interval."
+	var alt strings.Builder
+	alt.WriteString("Expected downtime per year, with its 95% confidence interval.")
 	for _, p := range ps {
-		alt += fmt.Sprintf(" %s: %s; worst case %s.", sanitize(p.System), yearText(p), yearTime(p.To))
+		fmt.Fprintf(&alt, " %s: %s; worst case %s.", sanitize(p.System), yearText(p), yearTime(p.To))
 	}
-	return alt
+	return alt.String()
 }

@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	"golang.org/x/image/font"
 	"gonum.org/v1/plot/text"
@@ -173,9 +174,10 @@ func dot(c draw.Canvas, t tint, at vg.Point) {
 }
 
 func (e everyEpisode) alt() string {
-	alt := "A lane for each episode, from injection."
+	var alt strings.Builder
+	alt.WriteString("A lane for each episode, from injection.")
 	for _, s := range e.systems {
-		alt += fmt.Sprintf(" %s: longest outage after the injection: %s.", s.label(), GapSpread(s.episodes, OnInject).Text())
+		fmt.Fprintf(&alt, " %s: longest outage after the injection: %s.", s.label(), GapSpread(s.episodes, OnInject).Text())
 	}
-	return alt
+	return alt.String()
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"golang.org/x/image/font"
 	gonum "gonum.org/v1/plot"
@@ -251,12 +252,11 @@ func (p *panel) draw(c draw.Canvas, f Format, top vg.Length, x func(float64) vg.
 		return
 	}
 	drawWithin(c, quiet, says, p.headline(), c.Max.X-says.X)
-	graph := draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{
+	graph := draw.Canvas{Canvas: c.Canvas,
 		Min: vg.Point{X: c.Min.X, Y: top - f.length(headRows(f)+graphRows)},
-		Max: vg.Point{X: c.Max.X, Y: top - f.length(headRows(f))},
-	}}
+		Max: vg.Point{X: c.Max.X, Y: top - f.length(headRows(f))}}
 	lanesBottom := graph.Min.Y - f.length(0.3+laneRows*float64(len(p.lanes)))
-	p.shade(draw.Canvas{Canvas: c.Canvas, Rectangle: vg.Rectangle{Min: vg.Point{X: c.Min.X, Y: lanesBottom}, Max: graph.Max}}, x)
+	p.shade(draw.Canvas{Canvas: c.Canvas, Min: vg.Point{X: c.Min.X, Y: lanesBottom}, Max: graph.Max}, x)
 	p.graph(graph, f, x)
 	for i, l := range p.lanes {
 		y := graph.Min.Y - f.length(0.3+laneRows*(float64(i)+0.5))
@@ -345,15 +345,16 @@ func (l outageLane) draw(c draw.Canvas, f Format, y vg.Length, t tint, startMS f
 }
 
 func (e strips) alt() string {
-	alt := "Timelines from injection."
+	var alt strings.Builder
+	alt.WriteString("Timelines from injection.")
 	for _, p := range e.panels {
 		if p.occurrence == nil {
-			alt += fmt.Sprintf(" %s: %s.", p.system.label(), p.na)
+			fmt.Fprintf(&alt, " %s: %s.", p.system.label(), p.na)
 			continue
 		}
-		alt += fmt.Sprintf(" %s: %s.", p.system.label(), p.headline())
+		fmt.Fprintf(&alt, " %s: %s.", p.system.label(), p.headline())
 	}
-	return alt
+	return alt.String()
 }
 
 var _ gonum.Plotter = plotter(nil)

@@ -225,13 +225,14 @@ func (c failoverCell) loss() string {
 }
 
 func (g *failoverGrid) alt() string {
-	alt := "Median downtime and lost writes."
+	var alt strings.Builder
+	alt.WriteString("Median downtime and lost writes.")
 	for i, fault := range g.faults {
 		var cells []string
 		for k, c := range g.cells[i] {
 			cells = append(cells, strings.TrimSuffix(g.systems[k]+" "+c.text()+c.first()+", "+c.loss(), ", "))
 		}
-		alt += " " + fault + ": " + strings.Join(cells, "; ") + "."
+		alt.WriteString(" " + fault + ": " + strings.Join(cells, "; ") + ".")
 	}
-	return alt
+	return alt.String()
 }

@@ -178,17 +178,19 @@ func (m *faultMap) drawHeadings(dc draw.Canvas, columns []int) {
 }
 
 func faultMapAlt(t *view.FaultTable) string {
-	alt := faultgrid.Title(t) + "."
+	var alt strings.Builder
+	alt.WriteString(faultgrid.Title(t) + ".")
 	for r, label := range faultgrid.Labels(t) {
 		var cells []string
 		for i, c := range t.Rows[r].Cells {
-			cell := t.Columns[i].Qualify(t.Columns[i].Name) + " " + faultCellText(c)
+			var cell strings.Builder
+			cell.WriteString(t.Columns[i].Qualify(t.Columns[i].Name) + " " + faultCellText(c))
 			for _, trait := range faultgrid.Traits(c) {
-				cell += ", " + trait.Label()
+				cell.WriteString(", " + trait.Label())
 			}
-			cells = append(cells, cell)
+			cells = append(cells, cell.String())
 		}
-		alt += fmt.Sprintf(" %s: %s.", label, strings.Join(cells, "; "))
+		fmt.Fprintf(&alt, " %s: %s.", label, strings.Join(cells, "; "))
 	}
-	return sanitize(alt)
+	return sanitize(alt.String())
 }

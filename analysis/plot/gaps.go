@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	"golang.org/x/image/font"
 	gonum "gonum.org/v1/plot"
@@ -252,18 +253,19 @@ func arrow(c draw.Canvas, x0, y vg.Length, t tint, f Format) vg.Length {
 }
 
 func gapsAlt(rows []gapRow) string {
-	alt := "Longest full outages."
+	var alt strings.Builder
+	alt.WriteString("Longest full outages.")
 	for _, r := range rows {
 		switch {
 		case r.system == nil:
-			alt += " " + r.heading + ":"
+			alt.WriteString(" " + r.heading + ":")
 		case r.na != "":
-			alt += fmt.Sprintf(" %s %s;", r.system.label(), r.na)
+			fmt.Fprintf(&alt, " %s %s;", r.system.label(), r.na)
 		default:
-			alt += fmt.Sprintf(" %s %s after the injection, %s after healing;", r.system.label(), r.inject.Text(), r.heal.Text())
+			fmt.Fprintf(&alt, " %s %s after the injection, %s after healing;", r.system.label(), r.inject.Text(), r.heal.Text())
 		}
 	}
-	return alt
+	return alt.String()
 }
 
 var _ gonum.Plotter = plotter(nil)

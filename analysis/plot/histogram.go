@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"golang.org/x/image/font"
 	gonum "gonum.org/v1/plot"
@@ -118,14 +119,15 @@ func (r histogramRow) failures() string {
 }
 
 func histogramAlt(rows []histogramRow) string {
-	alt := "The most common latency."
+	var alt strings.Builder
+	alt.WriteString("The most common latency.")
 	for _, r := range rows {
-		alt += " " + r.system.label() + ": "
+		alt.WriteString(" " + r.system.label() + ": ")
 		if len(r.Buckets) > 0 {
 			b := slices.MaxFunc(r.Buckets, func(a, b analysis.Bucket) int { return cmp.Compare(a.Count, b.Count) })
-			alt += fmt.Sprintf("%s%% took %s to %s, and ", humanize.Digits(100*r.Share(b.Count)), formatMS(float64(b.From)), formatMS(float64(b.To)))
+			fmt.Fprintf(&alt, "%s%% took %s to %s, and ", humanize.Digits(100*r.Share(b.Count)), formatMS(float64(b.From)), formatMS(float64(b.To)))
 		}
-		alt += r.failures() + "."
+		alt.WriteString(r.failures() + ".")
 	}
-	return alt
+	return alt.String()
 }

@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -115,20 +116,21 @@ func (c doubtLine) plot(aside vg.Length) plotter {
 }
 
 func doubtAlt(curves []doubtLine) string {
-	alt := "Longest time in doubt in an episode, for each length of the fault."
+	var alt strings.Builder
+	alt.WriteString("Longest time in doubt in an episode, for each length of the fault.")
 	for _, c := range curves {
-		alt += " " + c.label() + ":"
+		alt.WriteString(" " + c.label() + ":")
 		for i, p := range c.points {
 			if i > 0 {
-				alt += ","
+				alt.WriteString(",")
 			}
 			if p.Longest.N == 0 {
-				alt += fmt.Sprintf(" for %s no episode", formatMS(float64(p.Length)))
+				fmt.Fprintf(&alt, " for %s no episode", formatMS(float64(p.Length)))
 				continue
 			}
-			alt += fmt.Sprintf(" for %s median %s, at most %s", formatMS(float64(p.Length)), formatMS(p.Longest.Estimate), formatMS(p.Longest.Max().Estimate))
+			fmt.Fprintf(&alt, " for %s median %s, at most %s", formatMS(float64(p.Length)), formatMS(p.Longest.Estimate), formatMS(p.Longest.Max().Estimate))
 		}
-		alt += "."
+		alt.WriteString(".")
 	}
-	return alt
+	return alt.String()
 }

@@ -32,7 +32,7 @@ func PointMark(s saturation.Standing) Mark {
 func kneeCurves(r saturation.Report) []kneeCurve {
 	var curves []kneeCurve
 	for i, y := range r.Systems {
-		c := kneeCurve{System: System{Name: y.Name, Index: i, hue: i}}
+		c := kneeCurve{Name: y.Name, Index: i, hue: i}
 		for _, p := range y.Closed {
 			c.closed = append(c.closed, kneePoint{load: float64(p.Sessions), x: p.Throughput, p50: float64(p.P50), p99: float64(p.P99), mark: PointMark(p.Standing)})
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -130,16 +131,17 @@ func loadLine(c loadCurve, style draw.LineStyle, of func(loadPoint) float64, top
 }
 
 func loadAlt(curves []loadCurve) string {
-	alt := "Response time before the first fault at each offered load."
+	var alt strings.Builder
+	alt.WriteString("Response time before the first fault at each offered load.")
 	for _, c := range curves {
-		alt += " " + c.label() + ":"
+		alt.WriteString(" " + c.label() + ":")
 		for i, p := range c.points {
 			if i > 0 {
-				alt += ","
+				alt.WriteString(",")
 			}
-			alt += fmt.Sprintf(" %s op/s p50 %s p99 %s", formatCount(p.rate), formatMS(p.p50), formatMS(p.p99))
+			fmt.Fprintf(&alt, " %s op/s p50 %s p99 %s", formatCount(p.rate), formatMS(p.p50), formatMS(p.p99))
 		}
-		alt += "."
+		alt.WriteString(".")
 	}
-	return alt
+	return alt.String()
 }

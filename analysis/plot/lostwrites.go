@@ -3,6 +3,7 @@ package plot
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"golang.org/x/image/font"
 	"gonum.org/v1/plot/vg"
@@ -143,16 +144,17 @@ func (r *lostRow) lostText() string {
 }
 
 func lostAlt(rows []lostRow) string {
-	alt := "Write downtime, and acknowledged writes that were lost."
+	var alt strings.Builder
+	alt.WriteString("Write downtime, and acknowledged writes that were lost.")
 	for i := range rows {
 		switch r := &rows[i]; {
 		case r.system == nil:
-			alt += " " + r.heading + ":"
+			alt.WriteString(" " + r.heading + ":")
 		case r.missingReason != "":
-			alt += fmt.Sprintf(" %s %s;", r.system.label(), r.missingReason)
+			fmt.Fprintf(&alt, " %s %s;", r.system.label(), r.missingReason)
 		default:
-			alt += fmt.Sprintf(" %s %s, lost %s;", r.system.label(), r.downtime.Text(), r.lostText())
+			fmt.Fprintf(&alt, " %s %s, lost %s;", r.system.label(), r.downtime.Text(), r.lostText())
 		}
 	}
-	return alt
+	return alt.String()
 }

@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -184,13 +185,14 @@ func percentileKeys(systems []System, f Format) []legendEntry {
 }
 
 func percentileAlt(systems []System) string {
-	alt := "Response time by percentile."
+	var alt strings.Builder
+	alt.WriteString("Response time by percentile.")
 	for _, s := range systems {
 		at := func(id metric.ID) string { return formatLatency(s.model().Value(id.Metric()).Estimate) }
-		alt += fmt.Sprintf(" %s: p50 %s, p99 %s, p99.9 %s.", s.behind(metric.ResponseP99).label(),
+		fmt.Fprintf(&alt, " %s: p50 %s, p99 %s, p99.9 %s.", s.behind(metric.ResponseP99).label(),
 			at(metric.ResponseP50), at(metric.ResponseP99), at("response_p999_ms"))
 	}
-	return alt
+	return alt.String()
 }
 
 // formatLatency formats a response time, which is infinite if the request failed.

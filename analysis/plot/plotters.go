@@ -1,6 +1,8 @@
 package plot
 
 import (
+	"slices"
+
 	"golang.org/x/image/font"
 	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/text"
@@ -61,8 +63,8 @@ func area(low, high []xy, t tint, alpha float64) plotter {
 		var upper, lower []vg.Point
 		flush := func() {
 			if len(upper) > 1 {
-				for i := len(lower) - 1; i >= 0; i-- {
-					upper = append(upper, lower[i])
+				for _, l := range slices.Backward(lower) {
+					upper = append(upper, l)
 				}
 				if visible := c.ClipPolygonXY(upper); len(visible) > 0 {
 					c.Fill(polygon(visible...))

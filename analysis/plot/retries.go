@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"golang.org/x/image/font"
 	"gonum.org/v1/plot/vg"
@@ -146,14 +147,15 @@ func recoveryText(v view.Value) string {
 }
 
 func (m retryMap) alt() string {
-	alt := "Time from healing until goodput recovered."
+	var alt strings.Builder
+	alt.WriteString("Time from healing until goodput recovered.")
 	for _, policy := range m.Policies {
 		for _, rate := range m.Rates {
-			alt += fmt.Sprintf(" %s at %s requests per second:", sanitize(m.Label(policy)), formatCount(rate))
+			fmt.Fprintf(&alt, " %s at %s requests per second:", sanitize(m.Label(policy)), formatCount(rate))
 			for _, length := range m.Lengths {
-				alt += fmt.Sprintf(" %s after a fault of %s;", recoveryText(m.Recovery(policy, rate, length)), formatMS(float64(length)))
+				fmt.Fprintf(&alt, " %s after a fault of %s;", recoveryText(m.Recovery(policy, rate, length)), formatMS(float64(length)))
 			}
 		}
 	}
-	return alt
+	return alt.String()
 }

@@ -3,6 +3,7 @@ package plot
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"golang.org/x/image/font"
 	gonum "gonum.org/v1/plot"
@@ -48,13 +49,14 @@ func (l roleLanes) note() string {
 	if len(l) == 0 {
 		return ""
 	}
-	note := " The lanes show the role of each node."
+	var note strings.Builder
+	note.WriteString(" The lanes show the role of each node.")
 	for _, look := range isolationStyles {
 		if l.hasIsolation(look.partly) {
-			note += look.note
+			note.WriteString(look.note)
 		}
 	}
-	return note
+	return note.String()
 }
 
 // hasIsolation reports whether some node was partly isolated, or fully if partly is false.

@@ -14,8 +14,8 @@ import (
 
 func openTrial(rate, x, p50, p99 float64, o saturation.Outcome) saturation.Open {
 	return saturation.Open{
-		Rate: rate, Throughput: x, P50: analysis.MS(p50), P99: analysis.MS(p99), Judgement: saturation.Judgement{Outcome: o},
-		Standing: saturation.Standing{Verdict: analysis.VerdictOK},
+		Rate: rate, Throughput: x, P50: analysis.MS(p50), P99: analysis.MS(p99), Outcome: o,
+		Verdict: analysis.VerdictOK,
 	}
 }
 

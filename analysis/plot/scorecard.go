@@ -133,16 +133,17 @@ func latencyAgainstThroughput(consensus, commit []scoreCurve) Chart {
 	}
 	panels := slices.DeleteFunc([]panel{{"p99 of writes", consensus}, {"p99 of transactions", commit}},
 		func(p panel) bool { return len(p.curves) == 0 })
-	alt := "p99 response time against offered load."
+	var alt strings.Builder
+	alt.WriteString("p99 response time against offered load.")
 	for _, c := range all {
 		var points []string
 		for _, p := range c.points {
 			points = append(points, fmt.Sprintf("%s at %s op/s", Time(analysis.MS(p.Y)), formatCount(math.Round(p.X))))
 		}
-		alt += fmt.Sprintf(" %s: %s.", c.label(), strings.Join(points, ", "))
+		fmt.Fprintf(&alt, " %s: %s.", c.label(), strings.Join(points, ", "))
 	}
 	return Chart{
-		Name: "latency-throughput", Title: "Latency against throughput", Alt: alt,
+		Name: "latency-throughput", Title: "Latency against throughput", Alt: alt.String(),
 		Caption: "The p99 response time at each offered rate. Lower and further right is better. " +
 			"A point at the top edge is at least that high. A cross is unreliable, because its trials were invalid.",
 		Basis:  "A point is the median of the trials at its rate, in the search or at half load. " + noInterval + ".",

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"golang.org/x/image/font"
 	"gonum.org/v1/plot/vg"
@@ -55,16 +56,17 @@ func scorePointOf(system System, s *view.Score) (scorePoint, bool) {
 
 func throughputAgainstDowntime(points []scorePoint) Chart {
 	shortest, longest, fastest := math.Inf(1), 0.0, 1.0
-	alt := "Write downtime against maximum throughput."
+	var alt strings.Builder
+	alt.WriteString("Write downtime against maximum throughput.")
 	for _, p := range points {
 		shortest = min(shortest, p.from.Y)
 		longest = max(longest, p.to.Y)
 		fastest = max(fastest, p.to.X)
-		alt += fmt.Sprintf(" %s: %s op/s, %s.", p.text, formatCount(math.Round(p.at.X)), Time(analysis.MS(p.at.Y)))
+		fmt.Fprintf(&alt, " %s: %s op/s, %s.", p.text, formatCount(math.Round(p.at.X)), Time(analysis.MS(p.at.Y)))
 	}
 	lo, hi := logRange(shortest/1.5, longest*1.5)
 	return Chart{
-		Name: "throughput-downtime", Title: "Throughput against downtime", Alt: alt,
+		Name: "throughput-downtime", Title: "Throughput against downtime", Alt: alt.String(),
 		Caption: "Maximum throughput, and the longer of the write downtimes after a crash and in a partition. " +
 			"Lower and further right is better. An arrow means that the true value lies in that direction. " +
 			"Commit protocols count transactions, and the other systems writes.",

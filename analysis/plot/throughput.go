@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"golang.org/x/image/font"
 	gonum "gonum.org/v1/plot"
@@ -197,11 +198,12 @@ func trialNote(s System, t *analysis.Summary) string {
 }
 
 func throughputAlt(s System, t *analysis.Summary) string {
-	alt := fmt.Sprintf("%s: %s successful requests per second, %s of them within the SLO", s.label(), Three(t.Throughput), Three(t.Goodput))
+	var alt strings.Builder
+	fmt.Fprintf(&alt, "%s: %s successful requests per second, %s of them within the SLO", s.label(), Three(t.Throughput), Three(t.Goodput))
 	for _, e := range t.Episodes {
 		if e.NA == "" {
-			alt += fmt.Sprintf("; %s from %s to %s", faultstages.Name(e.Fault), Time(e.Start), Time(e.End))
+			fmt.Fprintf(&alt, "; %s from %s to %s", faultstages.Name(e.Fault), Time(e.Start), Time(e.End))
 		}
 	}
-	return alt + "."
+	return alt.String() + "."
 }

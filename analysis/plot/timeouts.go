@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/image/font"
@@ -122,22 +123,23 @@ func (c timeoutLine) plot(of func(view.TimeoutPoint) float64) plotter {
 }
 
 func timeoutsAlt(curves []timeoutLine) string {
-	alt := "The cost of each election timeout."
+	var alt strings.Builder
+	alt.WriteString("The cost of each election timeout.")
 	for _, c := range curves {
-		alt += " " + c.label() + ":"
+		alt.WriteString(" " + c.label() + ":")
 		for i, p := range c.points {
 			if i > 0 {
-				alt += ";"
+				alt.WriteString(";")
 			}
-			alt += fmt.Sprintf(" %s: %s of downtime after a crash", p.Election, formatMS(p.Downtime.Estimate))
+			fmt.Fprintf(&alt, " %s: %s of downtime after a crash", p.Election, formatMS(p.Downtime.Estimate))
 			if p.Elections.Present() {
-				alt += ", " + formatCount(p.Elections.Estimate) + " unnecessary elections per hour"
+				alt.WriteString(", " + formatCount(p.Elections.Estimate) + " unnecessary elections per hour")
 			}
 			if i == c.stable {
-				alt += " (the shortest stable timeout)"
+				alt.WriteString(" (the shortest stable timeout)")
 			}
 		}
-		alt += "."
+		alt.WriteString(".")
 	}
-	return alt
+	return alt.String()
 }

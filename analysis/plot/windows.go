@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -112,21 +113,22 @@ func windowTrials(systems []System) string {
 }
 
 func windowsAlt(lines []windowLine) string {
-	alt := "The lowest fraction of requests within the SLO in any window, by its length."
+	var alt strings.Builder
+	alt.WriteString("The lowest fraction of requests within the SLO in any window, by its length.")
 	for _, l := range lines {
 		if l.users {
 			continue
 		}
-		alt += fmt.Sprintf(" %s:", l.system.label())
+		fmt.Fprintf(&alt, " %s:", l.system.label())
 		for i, p := range l.pts {
 			if i > 0 {
-				alt += ","
+				alt.WriteString(",")
 			}
-			alt += fmt.Sprintf(" %s %s", formatMS(p.X), formatPercent(math.Round(p.Y*1e4)/1e4))
+			fmt.Fprintf(&alt, " %s %s", formatMS(p.X), formatPercent(math.Round(p.Y*1e4)/1e4))
 		}
-		alt += "."
+		alt.WriteString(".")
 	}
-	return alt
+	return alt.String()
 }
 
 // worstLengths are the window lengths that are marked below a chart over time, longest first, with their

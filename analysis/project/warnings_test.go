@@ -99,8 +99,8 @@ func TestLossesOfExcludedTrialsCount(t *testing.T) {
 }
 
 func TestPublishedUnrecoveredTrialCounts(t *testing.T) {
-	o := episodes.Observation{Valid: true, Verdict: analysis.VerdictUnknown, Bit: true}
-	o.OutSLO = episodes.Bound{Value: 70_000, Censored: true}
+	o := episodes.Observation{Valid: true, Verdict: analysis.VerdictUnknown, Bit: true,
+		OutSLO: episodes.Bound{Value: 70_000, Censored: true}}
 	invalid := o
 	invalid.Valid = false
 	g := episodes.Group{Observations: []episodes.Observation{o, invalid}}

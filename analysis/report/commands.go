@@ -5,6 +5,7 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"nines/analysis"
@@ -75,12 +76,13 @@ func Calibration(w io.Writer, r *calibration.Report, width int) error {
 // WriteCalibration atomically writes calibration.md and calibration.json in dir.
 func WriteCalibration(dir string, r *calibration.Report) error {
 	m := render.NewMarkdown("Calibration")
-	made := fmt.Sprintf("Made %s in %s, seed %d, by nines %s.", r.Started.UTC().Format(section.Timestamp), r.Took.Round(time.Second), r.Seed, section.Version(r.Versions))
+	var made strings.Builder
+	fmt.Fprintf(&made, "Made %s in %s, seed %d, by nines %s.", r.Started.UTC().Format(section.Timestamp), r.Took.Round(time.Second), r.Seed, section.Version(r.Versions))
 	for _, f := range section.Machine(r.Machine) {
-		made += fmt.Sprintf(" %s: %s.", f.Name, f.Value)
+		fmt.Fprintf(&made, " %s: %s.", f.Name, f.Value)
 	}
 	s := section.CalibrationSummary(r)
-	m.Messages(append(append(s.Headline, s.Warnings...), section.Message{Text: made})...)
+	m.Messages(append(append(s.Headline, s.Warnings...), section.Message{Text: made.String()})...)
 	m.Parts(section.Part{Tables: section.CalibrationTables(r)})
 	if err := writeMarkdown(filepath.Join(dir, results.CalibrationTables), m); err != nil {
 		return err

@@ -180,7 +180,7 @@ var fine = saturation.Standing{Verdict: analysis.VerdictOK}
 func openPoint(rate float64, repeat int, p99 float64, o saturation.Outcome, s saturation.Standing) saturation.Open {
 	return saturation.Open{
 		Rate: rate, Repeat: repeat, Throughput: rate, P50: 2, P99: analysis.MS(p99),
-		Judgement: saturation.Judgement{Outcome: o}, Standing: s,
+		Outcome: o, Standing: s,
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -26,7 +25,7 @@ func TestNodeThatNeverServesAgainLeadsTheSummary(t *testing.T) {
 		{"down, without probes", func(t *analysis.Summary) {
 			t.ByNode = nil
 			t.Facts.Notes = map[string]string{results.NoteConverged: "not within 10s"}
-			t.Facts.Statuses = []results.Final{{Node: "n1", Status: bench.Status{Up: true}}, {Node: "n2"}}
+			t.Facts.Statuses = []results.Final{{Node: "n1", Up: true}, {Node: "n2"}}
 		}, true},
 		{"the fault lasted to the end", func(t *analysis.Summary) {
 			outage(t, true)

@@ -82,7 +82,7 @@ func TestTransactionTable(t *testing.T) {
 		{"sharded", func(*analysis.Input) {}, "60.0 | 20% | 20% | 1.50 s"},
 		{"never in doubt for a heartbeat", func(in *analysis.Input) { in.Events = nil }, "60.0 | 20% | 20% | under 100 ms"},
 		{"in doubt at the end", func(in *analysis.Input) {
-			in.Facts.Statuses = []results.Final{{Node: "n2", Status: bench.Status{Up: true, InDoubt: 1}}}
+			in.Facts.Statuses = []results.Final{{Node: "n2", Up: true, InDoubt: 1}}
 		}, "60.0 | 20% | 20% | ≥ 1.50 s"},
 		{"replicated", func(in *analysis.Input) { in.Facts.Guarantees.Partitioned = false }, "60.0 | 20% | 20%"},
 		{"recorded without reasons", func(in *analysis.Input) {

@@ -134,8 +134,8 @@ func (s Survival) RestrictedMean(until, level float64) (mean float64, i Interval
 	}
 	// Sum from the right, because each step's variance is weighted by the area beyond it.
 	area, variance, right := 0.0, 0.0, until
-	for k := len(s.Steps) - 1; k >= 0; k-- {
-		step := s.Steps[k]
+	for _, step := range slices.Backward(s.Steps) {
+
 		if step.At >= until {
 			continue
 		}

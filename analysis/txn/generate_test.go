@@ -2,6 +2,7 @@ package txn
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -187,9 +188,7 @@ func (w store) value(k uint64) uint64 {
 // not happen to a plain swap.
 func (w store) apply(t *bench.Txn, undo bool) (after store, found []bench.Found, ok bool) {
 	after = store{}
-	for k, v := range w {
-		after[k] = v
-	}
+	maps.Copy(after, w)
 	for _, m := range t.Micros {
 		var f bench.Found
 		v := after[m.Key]

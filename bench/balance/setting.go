@@ -26,8 +26,8 @@ type codec struct {
 // add parses one addition: avoid, retry or hedge.
 func (p *Policy) add(text string) error {
 	name := text
-	if i := strings.IndexByte(text, '('); i >= 0 {
-		name = strings.TrimSpace(text[:i])
+	if before, _, ok := strings.Cut(text, "("); ok {
+		name = strings.TrimSpace(before)
 	}
 	rest := strings.TrimSpace(strings.TrimPrefix(text, name))
 	var settings []setting

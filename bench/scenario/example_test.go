@@ -25,8 +25,7 @@ faults:
 	fmt.Printf("%s: %d nodes, %v for %v\n", s.Name, s.Nodes, s.Faults[0].Fault, s.Faults[0].For)
 
 	_, err = scenario.Parse("failover.yaml", append(file, "repeat: 0\n"...), catalog)
-	var problems scenario.Errors
-	if errors.As(err, &problems) {
+	if problems, ok := errors.AsType[scenario.Errors](err); ok {
 		fmt.Printf("an error in line %d, column %d\n", problems[0].Line, problems[0].Col)
 	}
 	// Output:

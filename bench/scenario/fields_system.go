@@ -107,7 +107,7 @@ func anySetting(y *System, given map[string]*yaml.Node) (fields []field) {
 		switch name {
 		case "system", "label", "nodes", "guarantees", declaredBy:
 		case "args", "env", "config", "definition", upgradeTo:
-			fields = append(fields, field{name: name, codec: codec{read: func(*decoder, string, *yaml.Node) {}}})
+			fields = append(fields, field{name: name, read: func(*decoder, string, *yaml.Node) {}})
 		default:
 			fields = append(fields, field{name: name, codec: setting(y, name)})
 		}

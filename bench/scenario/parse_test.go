@@ -116,7 +116,7 @@ func TestTemplate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, line := range strings.Split(string(text), "\n") {
+	for line := range strings.SplitSeq(string(text), "\n") {
 		name, _, ok := strings.Cut(strings.TrimLeft(line, " -"), ":")
 		if ok && !strings.Contains(string(Template()), name+":") {
 			t.Errorf("the template does not show %s", name)
@@ -201,7 +201,7 @@ func TestErrorsGolden(t *testing.T) {
 			t.Fatal(err)
 		}
 		var sets []Set
-		for _, line := range strings.Split(string(data), "\n") {
+		for line := range strings.SplitSeq(string(data), "\n") {
 			if text, ok := strings.CutPrefix(line, "#set "); ok {
 				s, err := ParseSet(text)
 				if err != nil {
@@ -211,8 +211,7 @@ func TestErrorsGolden(t *testing.T) {
 			}
 		}
 		_, err = Parse(filepath.Base(file), data, fakeCatalog(), sets...)
-		var list Errors
-		if !errors.As(err, &list) {
+		if _, ok := errors.AsType[Errors](err); !ok {
 			t.Errorf("%s: %v, want Errors", file, err)
 			continue
 		}

@@ -44,7 +44,7 @@ func (d *decoder) apply(root *yaml.Node, s Set) {
 // splitPath turns faults[0].for into faults, [0], for.
 func splitPath(path string) ([]string, error) {
 	var steps []string
-	for _, name := range strings.Split(path, ".") {
+	for name := range strings.SplitSeq(path, ".") {
 		name, indices, _ := strings.Cut(name, "[")
 		steps = append(steps, name)
 		if name == "" {

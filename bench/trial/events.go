@@ -38,8 +38,8 @@ func (e *events) forgetEarlierRoles() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	seen := map[string]bool{}
-	for i := len(e.list) - 1; i >= 0; i-- {
-		switch ev := e.list[i]; ev.Kind {
+	for i, ev := range slices.Backward(e.list) {
+		switch ev.Kind {
 		case bench.EventLeader, bench.EventFollows, bench.EventNoLeader:
 			if seen[ev.Node] {
 				e.list = slices.Delete(e.list, i, i+1)

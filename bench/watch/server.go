@@ -69,8 +69,7 @@ func complete(address string) (string, error) {
 	}
 	host, port, err := net.SplitHostPort(full)
 	if err != nil {
-		var bad *net.AddrError
-		if errors.As(err, &bad) {
+		if bad, ok := errors.AsType[*net.AddrError](err); ok {
 			return "", wrong(bad.Err)
 		}
 		return "", wrong(err.Error())

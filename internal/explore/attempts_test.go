@@ -62,7 +62,7 @@ func TestBugInAQuarterOfTheRunsIsConfirmedAndShrunk(t *testing.T) {
 			if _, err := r.Run(t.Context(), Job{Scenario: s.Space.Scenario(p), Known: []string{"durable"}}); err != nil {
 				t.Fatal(err)
 			}
-			f := &Finding{Symptom: Symptom{Class: Safety, Kind: "durable", Title: "lost write"}, Dir: "durable", Plan: p}
+			f := &Finding{Class: Safety, Kind: "durable", Title: "lost write", Dir: "durable", Plan: p}
 			s.Runner, s.Trials, s.State = r, 1, State{Started: 1, TimeScale: s.Space.unit, Findings: []*Finding{f}}
 			if err := errors.Join(os.MkdirAll(filepath.Join(s.Dir, f.Dir), 0o755), s.Run(t.Context())); err != nil {
 				t.Fatal(err)

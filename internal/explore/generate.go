@@ -48,7 +48,7 @@ func (s *Space) Plan(seed, n uint64) Plan {
 }
 
 func (s *Space) newGenerator(seed, n uint64) *generator {
-	return &generator{Draw: faultkind.Draw{Rand: rand.New(rand.NewPCG(seed, n)), Unit: s.unit, Nodes: s.sizes[0]}, Space: s}
+	return &generator{Rand: rand.New(rand.NewPCG(seed, n)), Unit: s.unit, Nodes: s.sizes[0], Space: s}
 }
 
 func (g *generator) trialSeed() uint64 { return 1 + g.Uint64N(1e6) }

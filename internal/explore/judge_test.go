@@ -162,7 +162,7 @@ func TestSaturatedCPUsExcuseOnlyTimeouts(t *testing.T) {
 		}},
 		"no-convergence": {true, func(in *analysis.Input) {
 			in.Facts.Nodes, in.Facts.Guarantees.Replicated = []string{"n1", "n2"}, true
-			in.Facts.Statuses = []results.Final{{Node: "n1", Status: bench.Status{Up: true, Applied: 2}}, {Node: "n2", Status: bench.Status{Up: true, Applied: 1}}}
+			in.Facts.Statuses = []results.Final{{Node: "n1", Up: true, Applied: 2}, {Node: "n2", Up: true, Applied: 1}}
 		}},
 		"no-healing": {true, func(in *analysis.Input) {
 			in.Facts.Failure = "kill(n1) could not be healed: not ready within 30s"

@@ -196,7 +196,7 @@ func TestUnfinishedOperations(t *testing.T) {
 		op.Unfinished, op.Expired = "a reason", c.expired
 		in := trialWith(3, append(c.other, f)...)
 		for i, node := range in.Facts.Nodes {
-			in.Facts.Statuses = append(in.Facts.Statuses, results.Final{Node: node, Status: bench.Status{Up: i > 0 || !c.down}})
+			in.Facts.Statuses = append(in.Facts.Statuses, results.Final{Node: node, Up: i > 0 || !c.down})
 		}
 		if c.exits {
 			in.Events = []bench.Event{{At: last.End, Node: "n1", Kind: bench.EventFailed}}

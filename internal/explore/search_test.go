@@ -107,7 +107,7 @@ func TestResume(t *testing.T) {
 // Earlier releases recorded neither the confirmation of a finding nor the time scale.
 func TestResumeOfAnEarlierRelease(t *testing.T) {
 	s := newSearch(t, "etcd", &fakeRunner{needs: []string{"isolate("}})
-	f := &Finding{Symptom: Symptom{Class: Safety, Kind: "durable", Title: "lost write"}, Dir: "durable", Plan: scheduleOf(s.Space, 1, 3), Runs: 10, Reproduced: 4}
+	f := &Finding{Class: Safety, Kind: "durable", Title: "lost write", Dir: "durable", Plan: scheduleOf(s.Space, 1, 3), Runs: 10, Reproduced: 4}
 	s.First, s.State.Started, s.State.Findings = true, 3, []*Finding{f}
 	if err := s.Run(t.Context()); err != nil || s.State.Started != 3 || !f.Shrunk || f.Plan.FaultCount() != 1 {
 		t.Errorf("%v: %+v, %+v", err, s.State, f)
@@ -131,7 +131,7 @@ func (r *luckyRunner) Run(ctx context.Context, j Job) (Outcome, error) {
 }
 
 func TestFindingThatDoesNotReproduceIsReplaced(t *testing.T) {
-	s := newSearch(t, "paxos", &luckyRunner{fakeRunner: fakeRunner{needs: []string{"kill(", "delay(", "snapshot_every"}}})
+	s := newSearch(t, "paxos", &luckyRunner{needs: []string{"kill(", "delay(", "snapshot_every"}})
 	s.First = true // the first trial does not end the search
 	if err := s.Run(t.Context()); err != nil || len(s.State.Findings) != 1 || s.State.Findings[0].Trial == 1 || s.State.Findings[0].Reproduced != 3 {
 		t.Errorf("%v: %+v", err, s.State.Findings[0])

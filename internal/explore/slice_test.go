@@ -44,7 +44,7 @@ type splitSearch struct {
 
 func (c splitSearch) run(t *testing.T, slice slicing.Slice, from State) (*Search, map[string]bool) {
 	t.Helper()
-	r := &loggingRunner{fakeRunner: fakeRunner{needs: c.needs}, trials: make(map[string]bool)}
+	r := &loggingRunner{needs: c.needs, trials: make(map[string]bool)}
 	from.Seed = c.seed
 	s := &Search{Space: c.space, Runner: r, Dir: t.TempDir(), Budget: 1 << 60, Trials: c.trials, Slice: slice, State: from}
 	if err := s.Run(t.Context()); err != nil {

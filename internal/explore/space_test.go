@@ -182,7 +182,7 @@ func TestFaultModel(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, kind := range strings.Fields(c.has + " " + c.lacks) {
+		for kind := range strings.FieldsSeq(c.has + " " + c.lacks) {
 			if want := slices.Contains(strings.Fields(c.has), kind); slices.Contains(s.Kinds, kind) != want {
 				t.Errorf("%s: want %s: %t, in %v", c.system, kind, want, s.Kinds)
 			}

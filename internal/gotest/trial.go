@@ -49,14 +49,15 @@ func (c *benchCase) runNext(ctx context.Context, crashes *crashWatch, artifacts 
 
 // scheduleOf returns the seed and the faults of a trial.
 func scheduleOf(x *setup.Spec) string {
-	text := fmt.Sprintf("seed: %d\n", x.Seed)
+	var text strings.Builder
+	fmt.Fprintf(&text, "seed: %d\n", x.Seed)
 	sets, _ := x.Scenario.Sets() // a scenario that was parsed can be written
 	for _, set := range sets {
 		if strings.HasPrefix(set.Path, "faults") {
-			text += set.Path + ": " + set.Value + "\n"
+			text.WriteString(set.Path + ": " + set.Value + "\n")
 		}
 	}
-	return text
+	return text.String()
 }
 
 // recordAndAnalyze runs a trial as the only one of a new results directory.

@@ -170,14 +170,15 @@ func jsonCell(value any) []byte {
 // unknownColumnNotes returns a note for each unknown column.
 func unknownColumnNotes(path string, others []string) (notes []string) {
 	for _, name := range others {
-		note := fmt.Sprintf("%s: ignored the unknown column %s", path, name)
+		var note strings.Builder
+		fmt.Fprintf(&note, "%s: ignored the unknown column %s", path, name)
 		for _, c := range faultColumns[faultNodes:] {
 			if table.Nearest(c, []string{name}) != "" {
-				note += ": did you mean " + c.Name + "?"
+				note.WriteString(": did you mean " + c.Name + "?")
 				break
 			}
 		}
-		notes = append(notes, note)
+		notes = append(notes, note.String())
 	}
 	return notes
 }

@@ -69,8 +69,7 @@ func (b *builder) readEDN(in *bufio.Reader, size int64) error {
 		}
 		return nil
 	})
-	var syntax *edn.SyntaxError
-	if errors.As(err, &syntax) {
+	if syntax, ok := errors.AsType[*edn.SyntaxError](err); ok {
 		if line, ok := j.cutOff(syntax); ok {
 			b.skipCutLine(line, !j.unordered)
 		} else {

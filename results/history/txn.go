@@ -231,8 +231,7 @@ func parseCell(cell []byte) (*edn.Value, error) {
 		all.Items = append(all.Items, *v)
 		return nil
 	})
-	var syntax *edn.SyntaxError
-	if errors.As(err, &syntax) {
+	if syntax, ok := errors.AsType[*edn.SyntaxError](err); ok {
 		return nil, fmt.Errorf("%s (at byte %d): want micro-operations such as [[:append 1 2] [:r 1 nil]]", syntax.Text, syntax.Col)
 	}
 	return all, err

@@ -14,7 +14,7 @@ import (
 // machine is PID 1 of a worker machine. Its standard input is closed once its network is connected.
 func machine(args []string) error {
 	state, bin, logs, n := args[0], args[1], args[2], args[3]
-	m := &host{testbed: testbed{state: state, bin: bin, logs: logs}, n: n, name: "machine-" + n}
+	m := &host{state: state, bin: bin, logs: logs, n: n, name: "machine-" + n}
 	if _, err := io.Copy(io.Discard, os.Stdin); err != nil {
 		return err
 	}

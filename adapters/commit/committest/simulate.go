@@ -50,10 +50,8 @@ func World(seed uint64, machine step.New) sim.Config {
 	rnd := rand.New(rand.NewPCG(seed, 7))
 	const clients = 4
 	cfg := sim.Config{
-		ClusterConfig: sim.ClusterConfig{
-			Nodes: 2 + rnd.IntN(3), New: machine, Seed: seed, HeartbeatTicks: 2 + rnd.IntN(3), ElectionTicks: 12,
-			Batch: replica.Batch{SnapshotEvery: uint64(rnd.IntN(3)) * 15},
-		},
+		Nodes: 2 + rnd.IntN(3), New: machine, Seed: seed, HeartbeatTicks: 2 + rnd.IntN(3), ElectionTicks: 12,
+		Batch:   replica.Batch{SnapshotEvery: uint64(rnd.IntN(3)) * 15},
 		Clients: clients,
 		Source: func(c int) bench.Source {
 			return &appends{rand.New(rand.NewPCG(seed, uint64(c))), uint64(c + 1), clients}

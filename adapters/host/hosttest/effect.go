@@ -79,13 +79,14 @@ func connectivity(h heartbeatCluster, from, to time.Duration) string {
 	}
 	var lines []string
 	for i, row := range heard {
-		line := fmt.Sprintf("n%d:", i+1)
+		var line strings.Builder
+		fmt.Fprintf(&line, "n%d:", i+1)
 		for j, yes := range row {
 			if yes {
-				line += fmt.Sprintf(" n%d", j+1)
+				fmt.Fprintf(&line, " n%d", j+1)
 			}
 		}
-		lines = append(lines, line)
+		lines = append(lines, line.String())
 	}
 	return strings.Join(lines, "; ")
 }

@@ -157,7 +157,7 @@ func indent(by int, text string) string {
 
 // parseManifests parses a YAML stream. The first object is the owner of the others.
 func parseManifests(text string) (all []api.Object, err error) {
-	for _, doc := range strings.Split(text, "\n---\n") {
+	for doc := range strings.SplitSeq(text, "\n---\n") {
 		var o api.Object
 		if err := yaml.Unmarshal([]byte(doc), &o); err != nil {
 			return nil, fmt.Errorf("manifests: %w", err)

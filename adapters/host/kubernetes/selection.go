@@ -26,7 +26,7 @@ type Selection struct {
 // Select returns the pods that t selects, and modifies nothing. It fails unless all are ready and have
 // an owner. If t names a leader label, exactly one pod must have it.
 func (c *Cluster) Select(ctx context.Context, t *Theirs) (*Selection, error) {
-	s := &Selection{disrupter: disrupter{Cluster: c, ignore: t.IgnoreBudget}, theirs: t}
+	s := &Selection{Cluster: c, ignore: t.IgnoreBudget, theirs: t}
 	var err error
 	if s.first, err = c.members(ctx, t); err == nil && len(s.first) == 0 {
 		err = c.noPodsError(ctx, t)

@@ -210,11 +210,12 @@ func (f *filter) apply(o host.Override) (out host.Override, err error) {
 }
 
 func (f *filter) env(env map[string]string) map[string]string {
-	controlled := strings.Join(f.rules.ControlledEnv, " ")
+	var controlled strings.Builder
+	controlled.WriteString(strings.Join(f.rules.ControlledEnv, " "))
 	for _, name := range f.rules.Allowed {
-		controlled += " !" + name
+		controlled.WriteString(" !" + name)
 	}
-	kept := f.result.keepEnv(patterns(controlled), env)
+	kept := f.result.keepEnv(patterns(controlled.String()), env)
 	for _, name := range slices.Sorted(maps.Keys(kept)) {
 		f.kept = append(f.kept, option{name: fold(name), value: kept[name]})
 	}

@@ -94,11 +94,12 @@ func (s *Sentinel) reply(words []string) string {
 }
 
 func array(elements ...string) string {
-	text := fmt.Sprintf("*%d\r\n", len(elements))
+	var text strings.Builder
+	fmt.Fprintf(&text, "*%d\r\n", len(elements))
 	for _, e := range elements {
-		text += fmt.Sprintf("$%d\r\n%s\r\n", len(e), e)
+		fmt.Fprintf(&text, "$%d\r\n%s\r\n", len(e), e)
 	}
-	return text
+	return text.String()
 }
 
 // ReadCommand reads a command in the RESP protocol.

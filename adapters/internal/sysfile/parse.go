@@ -43,7 +43,7 @@ func parseIn(dir, file string, data []byte) (*File, error) {
 	}
 	const maxValues = 50_000
 	f := &File{Path: file, Dir: dir, Text: data, StartTimeout: defaultStartTimeout, used: make(map[string]bool)}
-	r := &reader{Reader: tree.Reader{File: file}, used: f.used, left: maxValues}
+	r := &reader{File: file, used: f.used, left: maxValues}
 	if r.file(f, tree.Resolve(root)); r.Wrong() > 0 {
 		return nil, inFileOrder(file, r.Err())
 	}

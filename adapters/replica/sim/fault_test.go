@@ -25,12 +25,12 @@ func (o *once) Next(op *bench.Op) bool {
 
 func calm(faults ...sim.Fault) sim.Config {
 	return sim.Config{
-		ClusterConfig: sim.ClusterConfig{Nodes: 3, New: newToy},
-		Clients:       1,
-		Source:        func(int) bench.Source { return &once{} },
-		Duration:      time.Second,
-		Faults:        faults,
-		Finals:        []bench.Op{{Kind: bench.Read, Key: 1}},
+		Nodes: 3, New: newToy,
+		Clients:  1,
+		Source:   func(int) bench.Source { return &once{} },
+		Duration: time.Second,
+		Faults:   faults,
+		Finals:   []bench.Op{{Kind: bench.Read, Key: 1}},
 	}
 }
 

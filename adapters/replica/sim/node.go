@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"strings"
 
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
@@ -178,17 +179,18 @@ func replyText(r *step.Reply) string {
 	case r.Reply.Txn == nil:
 		return fmt.Sprintf("ok %d", r.Reply.Value)
 	}
-	s := "ok"
+	var s strings.Builder
+	s.WriteString("ok")
 	for i, f := range r.Reply.Txn.Found {
 		k := bench.Kind(0)
 		if r.Call.Op.Txn != nil {
 			k = r.Call.Op.Txn.Micros[i].Kind
 		}
 		if k == bench.List || k == bench.Scan {
-			s += fmt.Sprintf(" %v", f.List)
+			fmt.Fprintf(&s, " %v", f.List)
 		} else {
-			s += fmt.Sprintf(" %d", int64(f.Value))
+			fmt.Fprintf(&s, " %d", int64(f.Value))
 		}
 	}
-	return s
+	return s.String()
 }

@@ -15,10 +15,8 @@ func Rough(seed uint64, nodes int, machines step.New) Config {
 	const ms = time.Millisecond
 	rng := rand.New(rand.NewPCG(seed, 0))
 	cfg := Config{
-		ClusterConfig: ClusterConfig{
-			Nodes: nodes, New: machines, Seed: seed, HeartbeatTicks: 2, ElectionTicks: 10, Tick: 2 * ms,
-			Batch: replica.Batch{MaxEntries: 1 + rng.IntN(8), SnapshotEvery: uint64(5 + rng.IntN(50)), Trailing: uint64(rng.IntN(5))},
-		},
+		Nodes: nodes, New: machines, Seed: seed, HeartbeatTicks: 2, ElectionTicks: 10, Tick: 2 * ms,
+		Batch:    replica.Batch{MaxEntries: 1 + rng.IntN(8), SnapshotEvery: uint64(5 + rng.IntN(50)), Trailing: uint64(rng.IntN(5))},
 		Network:  Network{Jitter: time.Duration(rng.IntN(5000)) * time.Microsecond, Drop: 0.05, Duplicate: 0.05, Late: 0.02, Ghosts: 0.2},
 		Force:    time.Duration(rng.IntN(5)+1) * ms,
 		Clients:  4,

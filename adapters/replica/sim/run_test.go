@@ -14,11 +14,11 @@ import (
 
 func stormy(seed uint64, machine step.New) sim.Config {
 	cfg := sim.Config{
-		ClusterConfig: sim.ClusterConfig{Nodes: 3, New: machine, Seed: seed, Batch: replica.Batch{SnapshotEvery: seed % 3 * 5}},
-		Network:       sim.Network{Jitter: time.Millisecond, Drop: 0.02, Duplicate: 0.02, Late: 0.05, Ghosts: 0.5},
-		Clients:       4,
-		Duration:      2 * time.Second,
-		Storm:         sim.Storm{Kill: 200 * time.Millisecond, Isolate: 500 * time.Millisecond, Split: time.Second, OneWay: time.Second, For: 50 * time.Millisecond},
+		Nodes: 3, New: machine, Seed: seed, Batch: replica.Batch{SnapshotEvery: seed % 3 * 5},
+		Network:  sim.Network{Jitter: time.Millisecond, Drop: 0.02, Duplicate: 0.02, Late: 0.05, Ghosts: 0.5},
+		Clients:  4,
+		Duration: 2 * time.Second,
+		Storm:    sim.Storm{Kill: 200 * time.Millisecond, Isolate: 500 * time.Millisecond, Split: time.Second, OneWay: time.Second, For: 50 * time.Millisecond},
 	}
 	cfg.Registers(3)
 	return cfg

@@ -25,7 +25,7 @@ func TestParse(t *testing.T) {
 		"reads=linearizable heartbeat=100ms election=400ms": false,
 	} {
 		settings := map[string]string{"route": "nodes"}
-		for _, s := range strings.Fields(text) {
+		for s := range strings.FieldsSeq(text) {
 			name, value, _ := strings.Cut(s, "=")
 			settings[name] = value
 		}

@@ -16,7 +16,7 @@ import (
 func settings(changes string) map[string]string {
 	s := map[string]string{"replication": "asynchronous", "ttl": "30s", "loop_wait": "10s", "retry_timeout": "10s",
 		"reads": "primary", "route": "hosts", "pool": "10", "connect_timeout": "0s", "pool_timeout": "0s"}
-	for _, c := range strings.Fields(changes) {
+	for c := range strings.FieldsSeq(changes) {
 		name, value, _ := strings.Cut(c, "=")
 		s[name] = value
 	}
@@ -91,7 +91,7 @@ func TestProcesses(t *testing.T) {
 
 // PgBouncer connects through HAProxy, which checks every Patroni.
 func TestProxies(t *testing.T) {
-	c := patroni.Config{Programs: patroni.Programs{HAProxy: "haproxy", PgBouncer: "pgbouncer"}}
+	c := patroni.Config{HAProxy: "haproxy", PgBouncer: "pgbouncer"}
 	got := c.Proxies(places, [2]string{"127.0.0.1:1", "127.0.0.1:2"})
 	if len(got) != 2 || got[1].At != "127.0.0.1:2" {
 		t.Fatalf("%+v", got)

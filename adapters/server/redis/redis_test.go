@@ -2,6 +2,7 @@ package redis_test
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -35,10 +36,8 @@ func TestParse(t *testing.T) {
 		"down-after=1h append-only=no": true,
 	} {
 		settings := make(map[string]string)
-		for name, value := range good {
-			settings[name] = value
-		}
-		for _, s := range strings.Fields(change) {
+		maps.Copy(settings, good)
+		for s := range strings.FieldsSeq(change) {
 			name, value, _ := strings.Cut(s, "=")
 			settings[name] = value
 		}

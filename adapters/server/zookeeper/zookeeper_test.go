@@ -27,7 +27,7 @@ func TestParse(t *testing.T) {
 		"tick=-2s session=10s": false,
 	} {
 		settings := map[string]string{"tick": "2s", "sync-limit": "5", "session": "10s", "reads": "local"}
-		for _, s := range strings.Fields(change) {
+		for s := range strings.FieldsSeq(change) {
 			name, value, _ := strings.Cut(s, "=")
 			settings[name] = value
 		}

@@ -69,7 +69,7 @@ func (t *trial) replay(st *probeStream, rule outage.Rule, blind *outage.BlindSpo
 	found := outage.Including(meter.Replay(st.inSendOrder(t.End), t.End), whole)
 	for _, a := range t.Facts.Away {
 		if a.Slept > 0 { // the trial's clock stopped, so there is no gap
-			found = append(found, outage.Gap{Outage: outage.Outage{From: a.From, To: a.To}, Upper: a.To - a.From + a.Slept, Verdict: outage.Unobserved})
+			found = append(found, outage.Gap{From: a.From, To: a.To, Upper: a.To - a.From + a.Slept, Verdict: outage.Unobserved})
 		}
 	}
 	out := outages{stream: st, found: found, gaps: st.summarize(found, rule.Shortest()), gapSlack: rule.Shortest() + rule.Step}

@@ -130,7 +130,7 @@ func TestStaggeredRecoveryIsNotPartialOutage(t *testing.T) {
 	}
 	p := Probes{cluster: []outages{silent(500)}, nodes: [][]outages{{silent(510)}, {silent(2000)}}}
 	p.trial = new(record.Trial)
-	got, _ := p.reach(record.Span{Interval: bench.Interval{Start: 4 * time.Second, HealFrom: 6 * time.Second}, Limit: 8 * time.Second})
+	got, _ := p.reach(record.Span{Start: 4 * time.Second, HealFrom: 6 * time.Second, Limit: 8 * time.Second})
 	want := Reach{Total: Stretches{Count: 1, Total: 500, Longest: 500}, Partial: Stretches{Count: 1, Total: 1500, Longest: 1500}, Nodes: 1}
 	if got != want {
 		t.Errorf("%+v, want %+v", got, want)
@@ -193,7 +193,7 @@ func TestNoTimeIsLost(t *testing.T) {
 		var got float64
 		limits := []int{2000, 3000, 3500, 7000, 10000}
 		for i := range limits[1:] {
-			f := record.Span{Interval: bench.Interval{Start: time.Duration(limits[i]) * msec}, Limit: time.Duration(limits[i+1]) * msec}
+			f := record.Span{Start: time.Duration(limits[i]) * msec, Limit: time.Duration(limits[i+1]) * msec}
 			parts, _ := Outages{List: list}.during(f, 0)
 			got += float64(Sum(parts).Total)
 		}

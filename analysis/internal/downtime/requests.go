@@ -67,8 +67,8 @@ func (t *trial) workloadStream(usual time.Duration) *requestStream {
 			continue
 		}
 		intent := intents.Of(s)
-		r := request{write: intent.Writes, severalKeys: intent.SeveralKeys, aborted: s.Reason() == bench.ReasonAborted}
-		r.Probe = outage.Probe{Sent: s.Sent - s.Queued, Done: s.Done, Outcome: outage.Succeeded}
+		r := request{write: intent.Writes, severalKeys: intent.SeveralKeys, aborted: s.Reason() == bench.ReasonAborted,
+			Sent: s.Sent - s.Queued, Done: s.Done, Outcome: outage.Succeeded}
 		if s.Done == bench.Never { // an imported history may not say when its client gave up
 			r.Done = r.Sent
 		}

@@ -83,7 +83,7 @@ func (t *trial) observe(all []record.Request, member func(*record.Request) bool,
 	if all[len(all)-1].Sent >= t.End+traffic.Precision {
 		end = t.End
 	}
-	st := probeStream{Cadence: outage.Cadence{Period: o.Resolution}}
+	st := probeStream{Period: o.Resolution}
 	found := outage.Including(outage.Clip(o.Gaps, end), whole)
 	out := st.summarize(found, o.Shortest)
 	t.addOrdinaryPauses(&out, &st, found, o.Floor)

@@ -71,7 +71,7 @@ func (t *trial) silentlyBehind(lags []watches.Lag) Outages {
 			}
 		}
 	}
-	st := &probeStream{Cadence: outage.Cadence{Period: lagPeriod, Step: lagPeriod}}
+	st := &probeStream{Period: lagPeriod, Step: lagPeriod}
 	rule := outage.RuleOfRun(st.Cadence)
 	rule.MinLength = max(rule.MinLength, t.Facts.Deadline)
 	rule.Faults = t.faultPeriods()

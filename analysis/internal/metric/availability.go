@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/record"
 	"nines/results"
 )
@@ -52,7 +51,7 @@ func (x Sample) AsAvailability(s *analysis.Summary) Sample {
 	}
 	rest := func(ms float64) float64 { return max(0, 1-ms/period) }
 	return Sample{
-		Value:    bounded.Value{Estimate: rest(x.Estimate), Lower: rest(x.Upper), Upper: rest(x.Lower)},
+		Estimate: rest(x.Estimate), Lower: rest(x.Upper), Upper: rest(x.Lower),
 		Base:     period,
 		AtMost:   x.Censored,
 		Unprobed: x.Unprobed,

@@ -47,7 +47,7 @@ func TestAvailabilityHasTheBoundsOfItsDowntime(t *testing.T) {
 			estimate: 0, lower: 0, upper: 0.125,
 		},
 	} {
-		want := Sample{Value: bounded.Value{Estimate: c.estimate, Lower: c.lower, Upper: c.upper}, Base: 8000, AtMost: c.atMost}
+		want := Sample{Estimate: c.estimate, Lower: c.lower, Upper: c.upper, Base: 8000, AtMost: c.atMost}
 		for _, id := range []ID{Availability, WriteAvailability} {
 			if got := id.Metric().Trial(lasting(8*time.Second, c.gaps)); got != want {
 				t.Errorf("%s, %s:\n got %+v\nwant %+v", name, id, got, want)
@@ -63,7 +63,7 @@ func TestAvailabilityKeepsWhatItsDowntimeLeavesOpen(t *testing.T) {
 		lower    float64
 		unprobed bool
 	}{
-		"unobserved time beyond the floor": {Sample{Value: bounded.Value{Upper: 2000}, Floor: 125}, 0.75, false},
+		"unobserved time beyond the floor": {Sample{Upper: 2000, Floor: 125}, 0.75, false},
 		"a downtime below the floor":       {Sample{Value: bounded.Exact(125), Floor: 2000}, 1 - 125.0/8000, false},
 		"a shard that was not probed":      {Sample{Value: bounded.Observed(0, true), Unprobed: true}, 0, true},
 	} {

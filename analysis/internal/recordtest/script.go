@@ -19,7 +19,7 @@ func NewScript(g results.Guarantees) *Script {
 	s.Facts.Replicas = &results.Replicas{Reference: "n1", Waited: 20 * time.Second}
 	for _, n := range s.Facts.Nodes {
 		s.Facts.Replicas.Nodes = append(s.Facts.Replicas.Nodes, results.Replica{Node: n, Keys: 100})
-		s.Facts.Statuses = append(s.Facts.Statuses, results.Final{Node: n, Status: bench.Status{Up: true, Leader: "n1", Term: 1, Applied: 1424}})
+		s.Facts.Statuses = append(s.Facts.Statuses, results.Final{Node: n, Up: true, Leader: "n1", Term: 1, Applied: 1424})
 	}
 	return s.Elect(-5, 1, "n1", "n2", "n3")
 }

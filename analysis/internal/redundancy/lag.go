@@ -54,8 +54,8 @@ func (t *trial) lag() *Lag {
 // since it was in sync, even while it replays its own log after a restart.
 func (t *trial) lagInLapse(r *replica, l lapse, reading int) time.Duration {
 	from := l.From
-	for i := len(r.lapses) - 1; i >= 0; i-- {
-		if earlier := r.lapses[i]; earlier.interrupted && earlier.To == from {
+	for _, earlier := range slices.Backward(r.lapses) {
+		if earlier.interrupted && earlier.To == from {
 			from = earlier.From
 		}
 	}

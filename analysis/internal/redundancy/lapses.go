@@ -87,7 +87,7 @@ func (t *trial) lapsesInReadings(r *replica) (all []lapse) {
 			l.To = max(x.at, l.From)
 			l.resolution = t.Positions[i].At - r.readings[i-1].at
 		case !inSync && !open:
-			l := lapse{Period: nodestate.Period{From: x.at, To: bench.Never}, seen: max(x.at, x.aheadAt), unproven: true}
+			l := lapse{From: x.at, To: bench.Never, seen: max(x.at, x.aheadAt), unproven: true}
 			if x.lag > r.tolerance { // a restarted replica can be further back than it has been for long
 				l.From = max(x.at-x.lag, lastInSync.at-lastInSync.lag)
 				l.seen = min(l.seen, t.evidentAt(r, l.From))
@@ -147,7 +147,7 @@ func (t *trial) splitByFault(r *replica, l lapse) (all []lapse) {
 		if !takesAway || at >= l.To {
 			continue
 		}
-		all = append(all, lapse{Period: nodestate.Period{From: l.From, To: at}, seen: l.seen, interrupted: true})
+		all = append(all, lapse{From: l.From, To: at, seen: l.seen, interrupted: true})
 		l.From, l.seen = at, at
 	}
 	return append(all, l)

@@ -34,8 +34,8 @@ func TestPrintedBoundsHold(t *testing.T) {
 	}
 	for range 300 {
 		hidden := 50 * math.Pow(2000, random.Float64())
-		x := metric.Sample{Floor: 47, Resolution: 20}
-		x.Upper = hidden
+		x := metric.Sample{Floor: 47, Resolution: 20,
+			Upper: hidden}
 		text := Value(view.Single(metric.Milliseconds, x))
 		wantBound(text, lastNumber(t, text), hidden)
 
@@ -43,8 +43,8 @@ func TestPrintedBoundsHold(t *testing.T) {
 		text = accuracy([]section.Cell{{Value: new(view.Single(metric.Milliseconds, x))}})
 		wantBound(text, lastNumber(t, text), hidden)
 
-		fraction := metric.Sample{Floor: 1e-6}
-		fraction.Upper = hidden / 1e5
+		fraction := metric.Sample{Floor: 1e-6,
+			Upper: hidden / 1e5}
 		text, _ = complement(view.Single(metric.Ratio, fraction))
 		wantBound(text, 1-lastNumber(t, text), fraction.Upper)
 	}

@@ -48,11 +48,12 @@ func flattened(text string) string {
 	if json.Unmarshal([]byte(text), &fields) != nil || json.Unmarshal([]byte(text), &line) != nil || line.Msg == "" {
 		return text
 	}
-	flat := strings.TrimSpace(strings.ToUpper(line.Level) + " " + line.Msg)
+	var flat strings.Builder
+	flat.WriteString(strings.TrimSpace(strings.ToUpper(line.Level) + " " + line.Msg))
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
 		if !slices.Contains([]string{"level", "msg", "ts", "caller"}, key) {
-			flat += " " + key + "=" + string(fields[key])
+			flat.WriteString(" " + key + "=" + string(fields[key]))
 		}
 	}
-	return flat
+	return flat.String()
 }

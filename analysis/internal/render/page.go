@@ -61,7 +61,7 @@ func newPage(title string, summaries []analysis.Summary) *page {
 	if len(summaries) > 0 {
 		facts = &summaries[0].Facts
 	}
-	return &page{Title: oneLine(title), document: document{interactive: true, Terms: section.Concepts(facts)}}
+	return &page{Title: oneLine(title), interactive: true, Terms: section.Concepts(facts)}
 }
 
 // leadPage builds the top of a run's page: the summary, the main tables and the failed checks.

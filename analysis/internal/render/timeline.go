@@ -199,20 +199,22 @@ func byStart(a, b outage) int { return cmp.Compare(a.Start, b.Start) }
 func (o outage) span() *span { return &span{float64(o.Start) / 1000, float64(o.Start+o.Length) / 1000} }
 
 func (o outage) describe(t *analysis.Summary) string {
-	s := fmt.Sprintf("%s outage of %s at %s", o.kind, plot.Time(o.Length), plot.Time(o.Start))
+	var s strings.Builder
+	fmt.Fprintf(&s, "%s outage of %s at %s", o.kind, plot.Time(o.Length), plot.Time(o.Start))
 	if o.shard != "" {
-		s += " on shard " + o.shard
+		s.WriteString(" on shard " + o.shard)
 	}
 	if o.Censored {
-		s += ", whose full length was not observed"
+		s.WriteString(", whose full length was not observed")
 	}
 	for _, e := range slices.Backward(t.Episodes) {
 		if e.NA == "" && e.Start <= o.Start+o.Length/2 {
-			if s += ", after " + faultstages.Name(e.Fault); section.FaultNodes(&e) != "" {
-				s += " on " + section.FaultNodes(&e)
+			s.WriteString(", after " + faultstages.Name(e.Fault))
+			if section.FaultNodes(&e) != "" {
+				s.WriteString(" on " + section.FaultNodes(&e))
 			}
 			break
 		}
 	}
-	return s
+	return s.String()
 }

@@ -16,7 +16,7 @@ import (
 func cutting(from, to float64, links string) bench.Interval {
 	at := func(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
 	c := bench.Cut{From: at(from), To: at(to)}
-	for _, l := range strings.Fields(links) {
+	for l := range strings.FieldsSeq(links) {
 		if a, b, one := strings.Cut(l, ">"); one {
 			c.Links = append(c.Links, [2]string{a, b})
 			continue

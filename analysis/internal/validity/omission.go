@@ -63,7 +63,7 @@ func (t *trial) stalls(s *Measured) (merged []stall) {
 	all := t.stalledRequests()
 	for i, stream := range append([]downtime.Outages{s.Gaps, s.SLO}, s.OtherOutages...) {
 		for _, o := range stream.List {
-			down := stall{Period: record.Period{From: number.Duration(o.Start), To: number.Duration(o.Start + o.Length)}, down: i == 0}
+			down := stall{From: number.Duration(o.Start), To: number.Duration(o.Start + o.Length), down: i == 0}
 			if t.Facts.OmitsFailures() { // the requests that waited have no rows
 				down.wait = down.To - down.From
 			}
@@ -119,7 +119,7 @@ func (t *trial) stalledRequests() (all []stall) {
 	for s := range slow.All {
 		own := latencies[classOf(s)]
 		if wait := s.Done - s.Due; own == nil || wait/stallFactor > own[len(own)/2] {
-			all = append(all, stall{Period: record.Period{From: s.Due, To: s.Done}, wait: wait})
+			all = append(all, stall{From: s.Due, To: s.Done, wait: wait})
 		}
 	}
 	return all

@@ -13,7 +13,7 @@ import (
 func TestAgreement(t *testing.T) {
 	messages := golden.Open(t)
 	up := func(node string, applied, digest uint64) results.Final {
-		return results.Final{Node: node, Status: bench.Status{Up: true, Applied: applied, Digest: digest}}
+		return results.Final{Node: node, Up: true, Applied: applied, Digest: digest}
 	}
 	for _, c := range []struct {
 		name     string

@@ -25,7 +25,7 @@ func withReadings(ofN2 []uint64, differsFrom uint64, events ...bench.Event) *tri
 		p := results.Positions{At: time.Duration(i+1) * time.Second, Applied: []uint64{others, own, others}, Digests: []uint64{others, digest, others}}
 		t.Positions, t.Facts.Statuses = append(t.Positions, p), nil
 		for i, node := range t.Facts.Nodes {
-			t.Facts.Statuses = append(t.Facts.Statuses, results.Final{Node: node, Status: bench.Status{Up: true, Applied: p.Applied[i], Digest: p.Digests[i]}})
+			t.Facts.Statuses = append(t.Facts.Statuses, results.Final{Node: node, Up: true, Applied: p.Applied[i], Digest: p.Digests[i]})
 		}
 	}
 	return t

@@ -26,10 +26,8 @@ func stoppedAny(e metric.Episode) bool {
 // StoppedNodes reports whether some injection stopped a node.
 func (r *Run) StoppedNodes() bool {
 	for _, s := range r.Cells {
-		for _, e := range s.episodes() {
-			if stoppedAny(e) {
-				return true
-			}
+		if slices.ContainsFunc(s.episodes(), stoppedAny) {
+			return true
 		}
 	}
 	return false

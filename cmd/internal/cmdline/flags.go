@@ -55,7 +55,7 @@ func (c *HostFlags) Check(endpoints string) error {
 
 // Changes returns the scenario overrides for --host and --hosts.
 func (c *HostFlags) Changes() (all []overrides.Change) {
-	host := overrides.Change{Flag: "--host", Set: scenario.Set{Path: "host", Value: "ssh"}, Implied: c.Host == nil}
+	host := overrides.Change{Flag: "--host", Path: "host", Value: "ssh", Implied: c.Host == nil}
 	if c.Host != nil {
 		host.Value = *c.Host
 	}
@@ -63,10 +63,10 @@ func (c *HostFlags) Changes() (all []overrides.Change) {
 		all = append(all, host)
 	}
 	if c.Hosts != nil {
-		all = append(all, overrides.Change{Flag: "--hosts", Set: scenario.Set{Path: "hosts", Value: overrides.YAMLList(c.Hosts)}, Typed: strings.Join(c.Hosts, ",")})
+		all = append(all, overrides.Change{Flag: "--hosts", Path: "hosts", Value: overrides.YAMLList(c.Hosts), Typed: strings.Join(c.Hosts, ",")})
 	}
 	if c.Sudo {
-		all = append(all, overrides.Change{Flag: "--sudo", Set: scenario.Set{Path: "sudo", Value: "on"}, Bare: true})
+		all = append(all, overrides.Change{Flag: "--sudo", Path: "sudo", Value: "on", Bare: true})
 	}
 	return all
 }

@@ -26,9 +26,10 @@ func ExitCodes(own Codes) string {
 	const width = 66 // fits 80 columns after kong's indentation
 	all := Codes{exit.OK: "Success.", exit.Usage: "Invalid input, or the output cannot be written.", exit.Internal: "Internal error."}
 	maps.Copy(all, own)
-	text := "\n\nExit codes:\n"
+	var text strings.Builder
+	text.WriteString("\n\nExit codes:\n")
 	for _, code := range slices.Sorted(maps.Keys(all)) {
-		text += fmt.Sprintf("\n  %-5d%s", code, strings.Join(humanize.Wrap(all[code], width), "\n       "))
+		fmt.Fprintf(&text, "\n  %-5d%s", code, strings.Join(humanize.Wrap(all[code], width), "\n       "))
 	}
-	return text
+	return text.String()
 }

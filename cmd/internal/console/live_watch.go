@@ -18,18 +18,19 @@ func (l *LivePage) UpdateWatch(at time.Duration, going []prober.Outage, v *watch
 	if l == nil {
 		return
 	}
-	says := fmt.Sprintf("Watching for %v.", at.Round(time.Second))
+	var says strings.Builder
+	fmt.Fprintf(&says, "Watching for %v.", at.Round(time.Second))
 	for _, o := range v.Outages {
 		if o.Count > 0 {
-			says += fmt.Sprintf(" %s: %s, the longest %s.", o.What, humanize.Count(int(o.Count), "outage"), FormatSeconds(o.Longest.Seconds()))
+			fmt.Fprintf(&says, " %s: %s, the longest %s.", o.What, humanize.Count(int(o.Count), "outage"), FormatSeconds(o.Longest.Seconds()))
 		}
 	}
 	for _, down := range going {
 		l.ShowOutage(down)
-		says += fmt.Sprintf(" DOWN for %v: %s.", down.Length().Round(100*time.Millisecond), strings.TrimSpace(down.Shard+" "+down.What))
+		fmt.Fprintf(&says, " DOWN for %v: %s.", down.Length().Round(100*time.Millisecond), strings.TrimSpace(down.Shard+" "+down.What))
 	}
 	l.showMarks()
-	l.update(TrialStatus{At: at, View: v}, says)
+	l.update(TrialStatus{At: at, View: v}, says.String())
 }
 
 // showMarks shows the annotations that the user has typed.

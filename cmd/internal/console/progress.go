@@ -2,6 +2,7 @@ package console
 
 import (
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 	"unicode/utf8"
@@ -198,19 +199,20 @@ func describeOutcome(s *analysis.Summary) string {
 		}
 		return text
 	}
-	text := fmt.Sprintf("verdict %s, %.0f op/s", s.Verdict, s.Throughput)
+	var text strings.Builder
+	fmt.Fprintf(&text, "verdict %s, %.0f op/s", s.Verdict, s.Throughput)
 	if p50 := float64(s.Response.P50); s.Facts.Shared == nil && p50 < float64(s.Facts.Abandon)/float64(time.Millisecond) { // false for NaN too
-		text += ", p50 " + humanize.Millis(p50)
+		text.WriteString(", p50 " + humanize.Millis(p50))
 	}
 	if s.Gaps.Measured {
-		text += ", " + describeOutages(&s.Gaps, "full")
+		text.WriteString(", " + describeOutages(&s.Gaps, "full"))
 	}
 	for _, k := range s.ByKind { // a system that serves local reads has no full outage without its leader
 		if k.Gaps.Total-s.Gaps.Total > k.Gaps.Threshold {
-			text += ", " + describeOutages(&k.Gaps, k.Kind)
+			text.WriteString(", " + describeOutages(&k.Gaps, k.Kind))
 		}
 	}
-	return text + failedChecks(s)
+	return text.String() + failedChecks(s)
 }
 
 func describeOutages(o *analysis.Outages, kind string) string {

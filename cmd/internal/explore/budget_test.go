@@ -22,7 +22,7 @@ func TestShrinkingIsInProportionToFor(t *testing.T) {
 		{virtual: true, search: time.Hour, want: time.Minute},
 		{virtual: true, want: 2 * time.Minute},
 	} {
-		s := session{Request: Request{More: c.search}, record: &record{Settings: Settings{Budget: c.search, Shrink: c.shrink}}}
+		s := session{More: c.search, record: &record{Budget: c.search, Shrink: c.shrink}}
 		var space explore.Space
 		space.Virtual = c.virtual
 		if got := s.shrinkBudget(&space); got != c.want {

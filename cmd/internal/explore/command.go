@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"nines/bench/scenario"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
@@ -105,10 +104,10 @@ func (c *Command) request(secrets *redact.Secrets, outside assembly.Outside) (r 
 	}
 	changes := run.Changes()
 	if c.Threshold != nil {
-		changes = append(changes, overrides.Change{Flag: "--threshold", Set: scenario.Set{Path: "thresholds", Value: overrides.YAMLList(c.Threshold)}})
+		changes = append(changes, overrides.Change{Flag: "--threshold", Path: "thresholds", Value: overrides.YAMLList(c.Threshold)})
 	}
 	if c.SafetyOnly {
-		changes = append(changes, overrides.Change{Flag: "--safety-only", Set: scenario.Set{Path: "regression.safety_only", Value: "on"}})
+		changes = append(changes, overrides.Change{Flag: "--safety-only", Path: "regression.safety_only", Value: "on"})
 	}
 	for _, ch := range changes {
 		r.Given = append(r.Given, ch.Path)

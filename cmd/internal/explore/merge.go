@@ -26,8 +26,8 @@ func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	}
 	first := records[r.Inputs[0].Dir]
 	s := &session{
-		Request: Request{Outside: r.Outside, Quiet: r.Output.Quiet, JSON: r.Output.JSON, Checks: r.Checks},
-		dir:     r.Inputs[0].Dir, record: first,
+		Outside: r.Outside, Quiet: r.Output.Quiet, JSON: r.Output.JSON, Checks: r.Checks,
+		dir: r.Inputs[0].Dir, record: first,
 	}
 	if err := s.recall(); err != nil {
 		return err

@@ -121,7 +121,7 @@ func (r *slicedRun) findTrials() error {
 // addParts adds the complete parts of a trial, and the first that is not. owner is nil if its slice is missing.
 func (r *slicedRun) addParts(p assembly.Trial, owner *slice) error {
 	for more := true; more; {
-		t := trial{Entry: results.Entry{Trial: p.Name, System: p.Label, Repeat: p.Repeat, State: results.Planned}}
+		t := trial{Trial: p.Name, System: p.Label, Repeat: p.Repeat, State: results.Planned}
 		if owner == nil {
 			r.trials = append(r.trials, t)
 			return nil

@@ -42,7 +42,7 @@ func ChangesOf(systems []string, options []Option) (all []Change) {
 	}
 	for _, f := range options {
 		if f.Value != nil {
-			all = append(all, Change{Flag: f.Name, Set: scenario.Set{Path: f.Path, Value: *f.Value}})
+			all = append(all, Change{Flag: f.Name, Path: f.Path, Value: *f.Value})
 		}
 	}
 	return all
@@ -50,7 +50,7 @@ func ChangesOf(systems []string, options []Option) (all []Change) {
 
 // ChangeSystems returns the override for --systems.
 func ChangeSystems(names []string) Change {
-	return Change{Flag: "--systems", Set: scenario.Set{Path: "systems", Value: YAMLList(names)}, Typed: strings.Join(names, ",")}
+	return Change{Flag: "--systems", Path: "systems", Value: YAMLList(names), Typed: strings.Join(names, ",")}
 }
 
 // YAMLList formats names as a YAML list of quoted strings.

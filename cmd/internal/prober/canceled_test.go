@@ -149,7 +149,7 @@ func TestLongHang(t *testing.T) {
 func TestQuickErrorsSayNothingAboutCanceledProbes(t *testing.T) {
 	tr := newTracker(&Config{Cluster: url(&service{}), Rate: 100, Timeout: 10 * time.Second, MinOutage: DefaultMinOutage})
 	for sent := time.Duration(0); sent < 4*time.Second; sent += 100 * ms {
-		p := &probe{Probe: outage.Probe{Sent: sent, Done: sent + ms, Outcome: outage.Failed}, shard: tr.shards[0], effect: bench.Unknown, reason: "status 503"}
+		p := &probe{Sent: sent, Done: sent + ms, Outcome: outage.Failed, shard: tr.shards[0], effect: bench.Unknown, reason: "status 503"}
 		if sent > 2*time.Second {
 			p.Done, p.Outcome, p.reason = sent+time.Second, outage.Canceled, ""
 		}

@@ -56,6 +56,6 @@ func refusesAll(i results.Incident) bool { return i.Kind == results.NewConnectio
 
 // connectionOutage converts such an incident to an outage. Every shard has it.
 func connectionOutage(i results.Incident, shard string) Outage {
-	gap := outage.Gap{Outage: outage.Outage{From: i.From, To: i.To, Censored: i.Ongoing}, Lower: max(0, i.Length()-i.Within), Upper: i.Length() + i.Within}
+	gap := outage.Gap{From: i.From, To: i.To, Censored: i.Ongoing, Lower: max(0, i.Length()-i.Within), Upper: i.Length() + i.Within}
 	return Outage{Gap: gap, Resolution: i.Within, What: newConnections, Shard: shard, Ongoing: i.Ongoing, Cause: i.Error}
 }

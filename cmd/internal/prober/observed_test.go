@@ -19,8 +19,8 @@ func oneOutage(random *rand.Rand) (*service, incident) {
 		return time.Duration(random.Int64N(int64(pick(random, limits...))))
 	}
 	s := &service{nodes: pick(random, 1, 1, 3), connections: pick(random, 20, 64), rate: 100, latency: pick(random, ms, 5*ms, 30*ms)}
-	i := incident{shape: pick(random, refuse, hang, freeze)}
-	i.From = upTo(100*ms, time.Second, 6*time.Second)
+	i := incident{shape: pick(random, refuse, hang, freeze),
+		From: upTo(100*ms, time.Second, 6*time.Second)}
 	i.To = i.From + 700*ms + upTo(time.Second, 10*time.Second, 45*time.Second)
 	switch random.IntN(5) {
 	case 0:
@@ -80,9 +80,9 @@ func TestAnyOutageIsObserved(t *testing.T) {
 // Writes hang before the first has succeeded, and the watch ends 250 ms after they resume. Most successes have then
 // waited for seconds, which is not the service's usual latency.
 func TestOutageOfNearlyTheWholeWatch(t *testing.T) {
-	i := incident{shape: freeze, kind: bench.Write}
-	i.From = 0
-	i.To = 26 * time.Second
+	i := incident{shape: freeze, kind: bench.Write,
+		From: 0,
+		To:   26 * time.Second}
 	s := &service{nodes: 3, connections: 64, rate: 100, latency: 30 * ms, incidents: []incident{i}, length: i.To + 250*ms}
 	_, sum := s.watch(t, 1)
 	wantOnly(t, 1, s, i, &sum)

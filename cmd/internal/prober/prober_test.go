@@ -257,8 +257,8 @@ func TestErrorBound(t *testing.T) {
 	seed := testenv.FirstSeed() + 1
 	random := rand.New(rand.NewPCG(seed, 2))
 	for i := range testenv.Seeds(15, 100) {
-		f := failure{hangs: i%2 == 0, kind: []bench.Kind{0, 0, 0, bench.Write, bench.Read}[i%5]}
-		f.From = time.Second + time.Duration(random.Int64N(int64(time.Second)))
+		f := failure{hangs: i%2 == 0, kind: []bench.Kind{0, 0, 0, bench.Write, bench.Read}[i%5],
+			From: time.Second + time.Duration(random.Int64N(int64(time.Second)))}
 		f.To = f.From + 300*ms + time.Duration(random.Int64N(int64(3*time.Second)))
 		r := (&scenario{nodes: 1 + i%3, length: 6 * time.Second, failures: []failure{f}}).run(t)
 		if len(r.lines) != 1 || (r.lines[0].Length()-f.Length()).Abs() > r.lines[0].Resolution {
@@ -278,7 +278,7 @@ func TestLowRate(t *testing.T) {
 func TestTotalCountsOverlapsOnce(t *testing.T) {
 	var all []Outage
 	for _, o := range []outage.Outage{between(2000, 3000), between(5000, 6000), between(1000, 10000), between(12000, 13000)} {
-		all = append(all, Outage{Gap: outage.Gap{Outage: o}})
+		all = append(all, Outage{Outage: o})
 	}
 	if total, longest := Total(all), Longest(all); total != 10*time.Second || longest != 9*time.Second {
 		t.Errorf("total %v and longest %v, want 10 s and 9 s", total, longest)

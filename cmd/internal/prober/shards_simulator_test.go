@@ -109,8 +109,8 @@ func randomShardedService(random *rand.Rand) *service {
 	s.newConnectionsRead = pick(random, "", "s1")
 	s.length = 6 * time.Second
 	for _, i := range random.Perm(shards)[:random.IntN(min(shards, 4))] {
-		down := incident{shape: pick(random, refuse, hang, freeze), shard: shard.Name(i)}
-		down.From = span(2*time.Second, 4*time.Second)
+		down := incident{shape: pick(random, refuse, hang, freeze), shard: shard.Name(i),
+			From: span(2*time.Second, 4*time.Second)}
 		down.To = down.From + pick(random, span(400*ms, time.Second), span(time.Second, 4*time.Second), 12*time.Second)
 		if !s.readOnly && random.IntN(4) == 0 {
 			down.kind = bench.Write

@@ -174,7 +174,7 @@ func (t *tracker) shardStreams() (all []*stream) {
 func (t *tracker) sent(node int, op *bench.Op) *probe {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	p := &probe{Probe: outage.Probe{Sent: t.now(), Done: bench.Never}, node: node, shard: t.shardOfKey(op.Key), kind: op.Kind}
+	p := &probe{Sent: t.now(), Done: bench.Never, node: node, shard: t.shardOfKey(op.Key), kind: op.Kind}
 	for i, s := range t.streamsOf(p) {
 		p.ids[i] = s.Sent(p.Sent)
 	}

@@ -27,7 +27,7 @@ func writeKnees(run *results.Run, r saturation.Report) error {
 // become comments above it.
 func kneeYAML(r saturation.Report) string {
 	var items []string
-	notes := ""
+	var notes strings.Builder
 	for _, y := range r.Systems {
 		if y.Knee.Found() {
 			items = append(items, yamlName(y.Name)+": "+strconv.FormatFloat(y.Knee.Rate, 'f', -1, 64))
@@ -35,9 +35,9 @@ func kneeYAML(r saturation.Report) string {
 				continue
 			}
 		}
-		notes += fmt.Sprintf("# %s: %s\n", y.Name, y.Knee)
+		fmt.Fprintf(&notes, "# %s: %s\n", y.Name, y.Knee)
 	}
-	return fmt.Sprintf("# Operations per second at which p99 is within %s. Put this under load, with a rate such as 60%% of knee.\n%sknee: {%s}\n", humanize.Span(r.Search.SLO), notes, strings.Join(items, ", "))
+	return fmt.Sprintf("# Operations per second at which p99 is within %s. Put this under load, with a rate such as 60%% of knee.\n%sknee: {%s}\n", humanize.Span(r.Search.SLO), notes.String(), strings.Join(items, ", "))
 }
 
 // plainName matches names that need no quotes in YAML.

@@ -9,7 +9,6 @@ import (
 
 	"nines/adapters"
 	"nines/adapters/host/endpoints"
-	"nines/bench/scenario"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/overrides"
@@ -57,13 +56,13 @@ func (c *endpointFlags) changes(name string, loaded bool) []overrides.Change {
 		nodes = strconv.Itoa(len(site.Places()))
 	}
 	all := append([]overrides.Change{
-		{Flag: flag, Set: scenario.Set{Path: "systems[0].endpoints", Value: c.Endpoints}},
-		{Flag: flag, Set: scenario.Set{Path: "host", Value: results.Endpoints}, Implied: true},
-		{Flag: flag, Set: scenario.Set{Path: "nodes", Value: nodes}, Implied: true},
+		{Flag: flag, Path: "systems[0].endpoints", Value: c.Endpoints},
+		{Flag: flag, Path: "host", Value: results.Endpoints, Implied: true},
+		{Flag: flag, Path: "nodes", Value: nodes, Implied: true},
 	}, withoutLoad(flag, name, loaded)...)
 	if c.ReadOnly { // recorded as --set, because an override needs a value and --read-only takes none
 		const path = "systems[0]." + adapters.ReadOnly
-		all = append(all, overrides.Change{Flag: "--set", Set: scenario.Set{Path: path, Value: "true"}, Typed: path + "=true"})
+		all = append(all, overrides.Change{Flag: "--set", Path: path, Value: "true", Typed: path + "=true"})
 	}
 	return all
 }
@@ -72,7 +71,7 @@ func (c *endpointFlags) changes(name string, loaded bool) []overrides.Change {
 // existing cluster may be serving real traffic.
 func withoutLoad(flag, name string, loaded bool) []overrides.Change {
 	if !loaded && overrides.IsBuiltin(name) {
-		return []overrides.Change{{Flag: flag, Set: scenario.Set{Path: "load.rate", Value: "0"}, Implied: true}}
+		return []overrides.Change{{Flag: flag, Path: "load.rate", Value: "0", Implied: true}}
 	}
 	return nil
 }
@@ -93,13 +92,13 @@ type PodFlags struct {
 func (c *PodFlags) changes(name string, loaded, endpoints bool) (all []overrides.Change) {
 	for _, f := range [][2]string{{"selector", c.Selector}, {"leader-label", c.LeaderLabel}, {"ignore-budget", c.IgnoreBudget}} {
 		if f[1] != "" {
-			all = append(all, overrides.Change{Flag: "--" + f[0], Set: scenario.Set{Path: "systems[0]." + f[0], Value: f[1]}})
+			all = append(all, overrides.Change{Flag: "--" + f[0], Path: "systems[0]." + f[0], Value: f[1]})
 		}
 	}
 	if c.Selector == "" || endpoints || c.LeaderLabel != "" {
 		return all
 	}
 	const flag = "--selector"
-	all = append(all, overrides.Change{Flag: flag, Set: scenario.Set{Path: "host", Value: assembly.Kubernetes}, Implied: true})
+	all = append(all, overrides.Change{Flag: flag, Path: "host", Value: assembly.Kubernetes, Implied: true})
 	return append(all, withoutLoad(flag, name, loaded)...)
 }

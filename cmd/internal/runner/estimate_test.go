@@ -23,7 +23,7 @@ func TestEstimateAgreesWithTheDispatcher(t *testing.T) {
 	}{{0, 1}, {AutoJobsUnderFaults, 16}, {AutoJobsUnderFaults, 5}} {
 		synctest.Test(t, func(t *testing.T) {
 			d := dispatcher{
-				admission: admission{jobs: c.jobs, cpus: cpus}, limit: c.limit,
+				jobs: c.jobs, cpus: cpus, limit: c.limit,
 				meter:   func(time.Time) usage.MachineLoad { return usage.MachineLoad{Available: 1e12} },
 				begin:   func(context.Context, *job) error { return nil },
 				execute: func(_ context.Context, j *job) { time.Sleep(assembly.Duration(j.Trial)) },

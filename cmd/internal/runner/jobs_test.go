@@ -162,7 +162,7 @@ func dispatch(t *testing.T, kinds string, limit int, busyUntil time.Duration) (s
 		began, show := time.Now(), console.NewDisplay(nil, true)
 		var at []float64
 		d := dispatcher{
-			admission: admission{jobs: AutoJobs, cpus: 2}, limit: limit,
+			jobs: AutoJobs, cpus: 2, limit: limit,
 			meter: func(now time.Time) usage.MachineLoad {
 				if now.Sub(began) < busyUntil {
 					return usage.MachineLoad{CPU: 1, Available: math.Inf(1)}

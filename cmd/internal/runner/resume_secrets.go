@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"nines/bench/scenario"
@@ -60,10 +61,8 @@ func restoreSecrets(ctx context.Context, t console.Terminal, run *results.Run) e
 // lineWith is the first line of a scenario that contains the placeholder.
 func lineWith(text, placeholder string) string {
 	for line := range strings.Lines(text) {
-		for _, found := range redact.Placeholders(line) {
-			if found == placeholder {
-				return strings.TrimPrefix(strings.TrimSpace(line), "- ")
-			}
+		if slices.Contains(redact.Placeholders(line), placeholder) {
+			return strings.TrimPrefix(strings.TrimSpace(line), "- ")
 		}
 	}
 	return ""

@@ -64,8 +64,8 @@ func (c *scheduler) runMissing(ctx context.Context, s *scenario.Scenario) ([]ana
 	c.began = time.Now()
 	c.atOnce = jobs.speedup(plan)
 	c.queue = dispatcher{
-		admission: admission{jobs: jobs, cpus: runtime.GOMAXPROCS(0)},
-		limit:     jobs.Limit(missing, c.show.Watched()), meter: usage.MeterMachine("", c.began),
+		jobs: jobs, cpus: runtime.GOMAXPROCS(0),
+		limit: jobs.Limit(missing, c.show.Watched()), meter: usage.MeterMachine("", c.began),
 		begin: c.begin, execute: c.execute, end: c.end,
 	}
 	for _, p := range missing {

@@ -159,8 +159,8 @@ func TestSliceOfASeriesRecordsTheCommandOfTheSeries(t *testing.T) {
 	c := Request{
 		Command: []string{"nines", "run", "a", "b"},
 		Plans:   []Plan{{Scenario: s, Command: []string{"nines", "run", "a"}}, {Scenario: s, Command: []string{"nines", "run", "b"}}},
-	}
-	c.Slice = slicing.Slice{Index: 2, Count: 3}
+
+		Slice: slicing.Slice{Index: 2, Count: 3}}
 	if err := c.divide(); err != nil {
 		t.Fatal(err)
 	}

@@ -181,7 +181,7 @@ func (r *scoreRun) step(ctx context.Context, p systemPlan, s plannedStep, output
 		return false
 	}
 	dir := filepath.Join(r.dir, p.System, s.Name)
-	request := runner.Request{Options: runner.Options{Output: output}, Jobs: s.Jobs, Within: r.show, StopIfStuck: true}
+	request := runner.Request{Output: output, Jobs: s.Jobs, Within: r.show, StopIfStuck: true}
 	if resultdir.IsFile(filepath.Join(dir, results.ManifestFile)) { // see [scoreRun.remaining]
 		request.Resume, request.Outside = dir, assembly.OutsideOf(s.Plan.Scenario)
 	} else {

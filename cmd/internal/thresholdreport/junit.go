@@ -58,7 +58,7 @@ func newMessage(text string) *message {
 
 // add appends a suite unless it is empty.
 func (all *testSuites) add(name string, cases []testCase, secrets *redact.Secrets) {
-	s := testSuite{Name: name, Cases: cases, totals: totals{Tests: len(cases)}}
+	s := testSuite{Name: name, Cases: cases, Tests: len(cases)}
 	for i := range cases {
 		c := &cases[i]
 		c.Name, c.Class, c.Output = secrets.Message(c.Name), "nines."+name, secrets.Message(c.Output)

@@ -90,13 +90,14 @@ type Result struct {
 // FullDetail is the detail for a file or a page. That of a pass includes the warnings about its threshold, because
 // its reader does not see the terminal.
 func (r *Result) FullDetail() string {
-	detail := r.Detail
+	var detail strings.Builder
+	detail.WriteString(r.Detail)
 	if r.Status == threshold.Pass {
 		for _, w := range r.warnings {
-			detail += "; warning: the threshold " + w
+			detail.WriteString("; warning: the threshold " + w)
 		}
 	}
-	return detail
+	return detail.String()
 }
 
 // regressionTest takes the place of the threshold in the result of a regression test.

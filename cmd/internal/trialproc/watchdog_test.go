@@ -34,7 +34,7 @@ func guard(t *testing.T, settings string) *watched {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &watched{realTime: realTime{timeout: steadily(time.Minute), grace: 5 * time.Second, dir: t.TempDir()}}
+	w := &watched{timeout: steadily(time.Minute), grace: 5 * time.Second, dir: t.TempDir()}
 	cfg, logs, err := x.Config(w.dir)
 	if err != nil {
 		t.Fatal(err)

@@ -11,14 +11,13 @@ import (
 	"nines/analysis"
 	"nines/analysis/project"
 	"nines/cmd/internal/prober"
-	"nines/internal/measurement/outage"
 	"nines/internal/test/golden"
 	"nines/results"
 )
 
 func down(from, to float64, what string) prober.Outage {
 	seconds := func(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
-	return prober.Outage{Gap: outage.Gap{Outage: outage.Outage{From: seconds(from), To: seconds(to)}}, What: what}
+	return prober.Outage{From: seconds(from), To: seconds(to), What: what}
 }
 
 // TestFinalOutages checks that an outage is printed again only if lost writes made it longer.

@@ -198,8 +198,7 @@ func (v *session) clean(f *results.Facts) {
 	if err == nil {
 		return
 	}
-	var left *server.LeftError
-	if errors.As(err, &left) {
+	if left, ok := errors.AsType[*server.LeftError](err); ok {
 		f.Notes["keys left"] = left.Error()
 	}
 	v.display.Line("%s", v.secrets.Message(err.Error()))

@@ -20,7 +20,7 @@ func TestSimultaneousUpdatesRunInKeyOrder(t *testing.T) {
 			for _, keys := range []string{"e", "bf", "d", "ac"} {
 				callers.Go(func() {
 					time.Sleep(ms)
-					for _, key := range strings.Split(keys, "") {
+					for key := range strings.SplitSeq(keys, "") {
 						l.Update(key, func() { order = append(order, key) })
 					}
 				})

@@ -36,11 +36,12 @@ func mapArgs(args []string, f func(string) string) []string {
 }
 
 func joinArgs(args []string) string {
-	text := argSep
+	var text strings.Builder
+	text.WriteString(argSep)
 	for _, arg := range args {
-		text += strings.ReplaceAll(arg, argSep, "\uFFFD") + argSep
+		text.WriteString(strings.ReplaceAll(arg, argSep, "\uFFFD") + argSep)
 	}
-	return text
+	return text.String()
 }
 
 // A span is the byte range of a secret in a text.

@@ -13,8 +13,7 @@ import (
 // filled returns a sample with a random value in every field, including fields added later.
 func filled(r *rand.Rand) (s bench.Sample) {
 	v := reflect.ValueOf(&s).Elem()
-	for i := range v.NumField() {
-		f := v.Field(i)
+	for _, f := range v.Fields() {
 		x := r.Uint64() >> r.IntN(64)
 		if f.CanInt() {
 			f.SetInt(int64(x))

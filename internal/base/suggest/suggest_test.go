@@ -16,7 +16,7 @@ func TestName(t *testing.T) {
 			t.Errorf("%q leads to %q, want %q", name, got, want)
 		}
 	}
-	for _, other := range strings.Fields("epaxos fastpaxos rate clients target timeout wan password n4 ycsb-g async latency_min latency_p95 ---") {
+	for other := range strings.FieldsSeq("epaxos fastpaxos rate clients target timeout wan password n4 ycsb-g async latency_min latency_p95 ---") {
 		if got := Name(other, known); got != "" {
 			t.Errorf("%q leads to %q, which is another thing", other, got)
 		}

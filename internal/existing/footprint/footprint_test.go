@@ -94,7 +94,7 @@ func TestGuardWithoutReadings(t *testing.T) {
 				<-ctx.Done()
 			}
 			return Usage{Used: 200, Limit: 1000}, ctx.Err()
-		}}, Volume{Cost: Cost{Record: 10, Revisions: true}, Rate: 1})
+		}}, Volume{Record: 10, Revisions: true, Rate: 1})
 		if err != nil {
 			t.Fatal(err)
 		}

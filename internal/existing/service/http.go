@@ -137,8 +137,7 @@ func (h *HTTP) Close() error {
 
 // cause strips the address, which the caller already knows, from err.
 func cause(err error) error {
-	var op *net.OpError
-	if errors.As(err, &op) {
+	if op, ok := errors.AsType[*net.OpError](err); ok {
 		err = op.Err
 	}
 	return err

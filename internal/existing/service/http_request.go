@@ -3,6 +3,7 @@ package service
 import (
 	"bytes"
 	"context"
+	"maps"
 	"net/http"
 
 	"nines/internal/existing/httppool"
@@ -18,9 +19,7 @@ func (h *HTTP) newRequest() (*http.Request, error) {
 	if h.Authorization != "" {
 		q.Header.Set("Authorization", h.Authorization)
 	}
-	for name, values := range h.Header {
-		q.Header[name] = values
-	}
+	maps.Copy(q.Header, h.Header)
 	if host := h.Header.Get("Host"); host != "" { // net/http ignores this header
 		q.Host = host
 	}

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"nines/bench"
 	"nines/results"
 )
 
@@ -30,7 +29,7 @@ func TestOddReplica(t *testing.T) {
 		var nodes []string
 		for i, digest := range c.digests {
 			nodes = append(nodes, fmt.Sprint("n", i+1))
-			statuses = append(statuses, results.Final{Node: nodes[i], Status: bench.Status{Up: true, Applied: 9, Digest: digest}})
+			statuses = append(statuses, results.Final{Node: nodes[i], Up: true, Applied: 9, Digest: digest})
 		}
 		Trace(c.cluster, statuses, nodes)
 		got := strings.Split(Find(statuses).String(), "; ")

@@ -25,8 +25,8 @@ func written(fault string) bench.Interval {
 // oneWay cuts the links from some nodes to others, for a part of a fault that lasts a minute.
 func oneWay(from, to string, length time.Duration) bench.Interval {
 	cut := bench.Cut{To: length}
-	for _, a := range strings.Fields(from) {
-		for _, b := range strings.Fields(to) {
+	for a := range strings.FieldsSeq(from) {
+		for b := range strings.FieldsSeq(to) {
 			cut.Links = append(cut.Links, [2]string{a, b})
 		}
 	}

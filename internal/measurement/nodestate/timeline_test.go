@@ -31,7 +31,7 @@ func nodeNames(n int) (names []string) {
 }
 
 func newSchedule(r *rand.Rand) *schedule {
-	s := &schedule{Record: Record{Nodes: nodeNames(1 + r.IntN(6))}}
+	s := &schedule{Nodes: nodeNames(1 + r.IntN(6))}
 	for at := range ticks {
 		s.cut[at] = map[[2]string]bool{}
 		for c := range s.has[at] {

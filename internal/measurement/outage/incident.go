@@ -59,7 +59,7 @@ func (m *Meter) suspect(p pause) {
 // suspectQueue records the pauses between send times that there are if all probes in flight fail. It returns the
 // time before which no other such pause can start.
 func (m *Meter) suspectQueue() time.Duration {
-	p := pause{Outage: Outage{From: m.sends.last}, bySendTime: true}
+	p := pause{From: m.sends.last, bySendTime: true}
 	latency := m.sends.latencies.median()
 	for _, probe := range m.queue {
 		if probe.Outcome == Succeeded {

@@ -60,7 +60,7 @@ func (a *attempts) add(p Probe) {
 // pauseOf returns the pause of a view until a time. The attempts were made in it, before next was sent.
 func (m *Meter) pauseOf(v *view, to time.Duration, a attempts, next Probe) pause {
 	p := pause{
-		Outage:     Outage{From: v.last, To: to, Censored: next.Outcome != Succeeded},
+		From: v.last, To: to, Censored: next.Outcome != Succeeded,
 		attempts:   a,
 		bySendTime: v == &m.sends,
 		initial:    !v.started,

@@ -68,7 +68,7 @@ func (t Traffic) Observe() (o Observations, ok bool) {
 		return o, false
 	}
 	spacing := max(cmp.Or(t.Spacing, sends.spacing()), t.Precision, 1)
-	rule := Rule{Cadence: Cadence{Period: spacing}, MinLength: t.Deadline, Precision: t.Precision, Faults: t.Faults}
+	rule := Rule{Period: spacing, MinLength: t.Deadline, Precision: t.Precision, Faults: t.Faults}
 	blind := BlindSpots{Stalls: t.Idle}
 	m := NewMeter(rule, &blind)
 	end := t.end(last.Sent)

@@ -7,12 +7,11 @@ import (
 
 	"nines/adapters/replica/step"
 	"nines/bench"
-	"nines/internal/protocol/raftshard"
 )
 
 func emptyNode(t testing.TB) *node {
 	env := step.Config{Members: []string{"n1", "n2"}, Rand: rand.New(rand.NewPCG(1, 1)), Tick: ms}
-	n, err := newNode(config{Config: raftshard.Config{Replicas: 1}}, env)
+	n, err := newNode(config{Replicas: 1}, env)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +65,7 @@ func FuzzSnapshot(f *testing.F) {
 func FuzzCheckpoint(f *testing.F) {
 	encode := func(s *scheduler) []byte { return s.appendCheckpoint(appendBytes(nil, nil), make([]horizon, 2)) }
 	s := scheduled(deposit().Txn.Micros, []bench.Micro{add(nextKey(10))})
-	s.onVerdict(1, verdict{position: position{Epoch: 1}})
+	s.onVerdict(1, verdict{Epoch: 1})
 	s.run()
 	f.Add(encode(s))
 	f.Fuzz(func(t *testing.T, file []byte) {

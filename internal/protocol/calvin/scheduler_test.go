@@ -65,7 +65,7 @@ func TestOnlyConflictsWait(t *testing.T) {
 		t.Errorf("the checkpoint has a part of epoch 1: %+v", c)
 	}
 
-	s.onVerdict(1, verdict{position: position{Epoch: 1}})
+	s.onVerdict(1, verdict{Epoch: 1})
 	s.run()
 	wantResults(t, s, 0, 2, 5, 1, 3, 4)
 	if s.executed != 1 || len(s.locks.byKey) > 0 {

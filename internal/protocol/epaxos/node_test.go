@@ -131,10 +131,8 @@ func TestMemoryAndLogStayBoundedWhileANodeIsDown(t *testing.T) {
 		}
 	}
 	w := sim.Config{
-		ClusterConfig: sim.ClusterConfig{
-			Nodes: 3, New: a.machines(noBug), Seed: 1, HeartbeatTicks: 2, ElectionTicks: 10, Tick: 2 * ms,
-			Batch: replica.Batch{SnapshotEvery: every, Trailing: 10},
-		},
+		Nodes: 3, New: a.machines(noBug), Seed: 1, HeartbeatTicks: 2, ElectionTicks: 10, Tick: 2 * ms,
+		Batch:   replica.Batch{SnapshotEvery: every, Trailing: 10},
 		Clients: 8, Duration: 5 * time.Second,
 		Faults: []sim.Fault{{At: 100 * ms, Point: pointDecided, Do: sim.Kill, Whom: "n3"}},
 	}

@@ -44,7 +44,7 @@ func (n *node) admit(c *replica.Call) {
 		n.out.Replies = append(n.out.Replies, step.Reply{Call: *c, Err: errOverloaded})
 		return
 	}
-	r := &request{Reply: step.Reply{Call: *c}, payload: n.store.encode(c)}
+	r := &request{Call: *c, payload: n.store.encode(c)}
 	q.queue = append(q.queue, r)
 	q.unanswered++
 	if c.Op.Kind == bench.Read {

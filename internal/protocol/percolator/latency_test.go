@@ -36,10 +36,8 @@ func TestLatencyEqualsTheRoundTrips(t *testing.T) {
 		for lease, trips := range map[bool]time.Duration{false: tc.trips, true: tc.withLease} {
 			v := variant{lease: lease}
 			w := sim.Config{
-				ClusterConfig: sim.ClusterConfig{
-					Nodes: 9, New: v.machines(raftshard.DefaultConfig()), Serves: raftshard.Serves,
-					Tick: 10 * time.Millisecond, HeartbeatTicks: heartbeat, ElectionTicks: election,
-				},
+				Nodes: 9, New: v.machines(raftshard.DefaultConfig()), Serves: raftshard.Serves,
+				Tick: 10 * time.Millisecond, HeartbeatTicks: heartbeat, ElectionTicks: election,
 				Think: time.Nanosecond, Network: sim.Network{Delay: roundTrip / 2}, Force: fsync, Duration: 5 * time.Second,
 			}
 			for node := range uint64(w.Nodes) {

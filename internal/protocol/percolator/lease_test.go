@@ -12,7 +12,7 @@ import (
 // newLeasedShard returns one shard in which n1 has a lease, and the key has the value 1.
 func newLeasedShard(t *testing.T) *cluster {
 	t.Helper()
-	c := &cluster{variant: variant{lease: true}}
+	c := &cluster{lease: true}
 	machines := c.machines(raftshard.Config{Replicas: 3})
 	simulated, err := sim.New(sim.ClusterConfig{
 		Nodes: 3, Serves: raftshard.Serves, HeartbeatTicks: heartbeat, ElectionTicks: election,

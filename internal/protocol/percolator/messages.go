@@ -95,7 +95,7 @@ type result struct {
 	values []kv.Write // for a get
 }
 
-func resultOf(s status) result { return result{outcome: outcome{status: s}} }
+func resultOf(s status) result { return result{status: s} }
 
 func (m *request) size() int     { return step.Numbers(2) + m.body.size() }
 func (m *response) size() int    { return step.Numbers(3) + step.KindSize + kv.WritesSize(m.values) }

@@ -25,7 +25,7 @@ type server struct {
 func newServer(l *leader) *server {
 	return &server{
 		leader:  l,
-		reads:   reads{next: timestamp(l.term << termShift)},
+		next:    timestamp(l.term << termShift),
 		blocked: make(map[timestamp][]blockedRequest),
 		running: make(map[requestID]bool),
 		latches: make(map[uint64]timestamp),

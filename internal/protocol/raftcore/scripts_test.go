@@ -64,7 +64,7 @@ func parseLogs(t *testing.T, text string) [][]uint64 {
 	var logs [][]uint64
 	for line := range strings.Lines(text) {
 		var terms []uint64
-		for _, f := range strings.Fields(line) {
+		for f := range strings.FieldsSeq(line) {
 			term, err := strconv.ParseUint(f, 10, 64)
 			if err != nil {
 				t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 )
 
 // This file compares simulated faults with the same faults of real servers.
@@ -111,14 +112,15 @@ func fidelityBlock(root string) (string, error) {
 			"differs in":            r.miss(),
 		})
 	}
-	block := t.markdown() + "\n"
+	var block strings.Builder
+	block.WriteString(t.markdown() + "\n")
 	for _, name := range []string{simulatedPart, realPart} {
 		o, err := readOrigin(filepath.Join(root, publishedDir, name))
 		if err != nil {
 			return "", err
 		}
-		block += fmt.Sprintf("`make reference PARTS=%s` measured [these injections](%s) at revision %s (%s).\n",
+		fmt.Fprintf(&block, "`make reference PARTS=%s` measured [these injections](%s) at revision %s (%s).\n",
 			name, path.Join("..", publishedDir, name, injectionsFile), o.revision(), o.machine())
 	}
-	return block, nil
+	return block.String(), nil
 }

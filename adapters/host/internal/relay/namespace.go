@@ -159,7 +159,7 @@ func (n *Namespace) SetNeighbor(link int, ip net.IP, mac net.HardwareAddr) error
 
 // RemoveLink deletes an interface, and its peer if it is a veth.
 func (n *Namespace) RemoveLink(link int) error {
-	if err := n.Net.LinkDel(&netlink.Device{LinkAttrs: netlink.LinkAttrs{Index: link}}); err != nil {
+	if err := n.Net.LinkDel(&netlink.Device{Index: link}); err != nil {
 		return fmt.Errorf("remove an interface: %w", err)
 	}
 	return nil

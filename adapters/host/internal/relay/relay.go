@@ -80,7 +80,7 @@ func withClients(cfg link.Config) (link.Config, error) {
 func (r *Relay) connect(cfg link.Config, paths []Path) (err error) {
 	for _, from := range cfg.Nodes {
 		for _, to := range cfg.Nodes {
-			r.links[[2]string{from, to}] = &linkState{relay: r, Path: Path{From: from, To: to}}
+			r.links[[2]string{from, to}] = &linkState{relay: r, From: from, To: to}
 		}
 	}
 	for _, w := range paths {

@@ -32,7 +32,7 @@ const (
 
 // NewClient returns a client. With replicaReads, every node serves its own sessions' reads.
 func NewClient(open Opener, replicaReads bool) *Client {
-	return &Client{nodes: nodes{open: open, poolSize: clientPoolSize, byName: make(map[string]*node)}, replicaReads: replicaReads}
+	return &Client{open: open, poolSize: clientPoolSize, byName: make(map[string]*node), replicaReads: replicaReads}
 }
 
 // Setup implements wire.Client.

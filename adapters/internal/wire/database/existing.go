@@ -59,7 +59,7 @@ const Connections = 20
 // NewExisting returns the client of an existing cluster.
 func NewExisting(open Opener, a Access) *Existing {
 	a.Replica = cmp.Or(a.Replica, "replica")
-	return &Existing{nodes: nodes{open: open, poolSize: Connections, byName: make(map[string]*node)}, Access: a, creating: make(chan struct{}, 1)}
+	return &Existing{open: open, poolSize: Connections, byName: make(map[string]*node), Access: a, creating: make(chan struct{}, 1)}
 }
 
 // Processes implements server.Server. An existing cluster has none.

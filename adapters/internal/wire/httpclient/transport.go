@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -94,9 +95,7 @@ func (c *Client) roundTrip(ctx context.Context, pool *httppool.Pool, target stri
 	if c.authorization != "" {
 		q.Header.Set("Authorization", c.authorization)
 	}
-	for name, values := range m.header {
-		q.Header[name] = values
-	}
+	maps.Copy(q.Header, m.header)
 	if host := m.header.Get("Host"); host != "" { // net/http ignores this header
 		q.Host = host
 	}

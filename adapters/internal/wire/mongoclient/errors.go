@@ -32,8 +32,7 @@ const (
 // hasCode reports whether the server refused a command with one of the codes. It is false after a write
 // concern error, whatever its code, because the primary has then applied the write.
 func hasCode(err error, codes ...int) bool {
-	var write mongo.WriteException
-	if errors.As(err, &write) {
+	if write, ok := errors.AsType[mongo.WriteException](err); ok {
 		return write.WriteConcernError == nil && slices.ContainsFunc(codes, write.HasErrorCode)
 	}
 	var command mongo.CommandError

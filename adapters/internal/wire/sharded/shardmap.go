@@ -22,7 +22,7 @@ func (c *Client) ShardMap() *shard.Map {
 	}
 	c.mapping.Lock()
 	defer c.mapping.Unlock()
-	next := &checkedMap{Map: shard.Map{Owner: c.owner, Routed: c.routed}}
+	next := &checkedMap{Owner: c.owner, Routed: c.routed}
 	if before := c.latest.Load(); before != nil {
 		next.PartialView = before.PartialView
 	}

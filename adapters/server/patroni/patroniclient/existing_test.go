@@ -128,7 +128,7 @@ func TestSecured(t *testing.T) {
 		"PGUSER=poor PGDATABASE=postgres PGPASSWORD=secret":                                           "search_path=SCHEMA",
 	} {
 		known := make(map[string]string)
-		for _, item := range strings.Fields(names) {
+		for item := range strings.FieldsSeq(names) {
 			name, value, _ := strings.Cut(item, "=")
 			known[name] = value
 		}

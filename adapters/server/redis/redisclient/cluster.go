@@ -92,7 +92,7 @@ func (c *cluster) slots(context.Context) (slots []goredis.ClusterSlot, _ error) 
 	defer c.mu.Unlock()
 	routes := c.topology.Routes()
 	if len(routes) == 0 {
-		routes = []topology.Route{{Range: topology.Range{Last: topology.Slots - 1}, Address: c.entry}}
+		routes = []topology.Route{{Last: topology.Slots - 1, Address: c.entry}}
 	}
 	for _, r := range routes {
 		owner := []goredis.ClusterNode{{Addr: alias(r.Address)}}

@@ -27,8 +27,8 @@ import (
 func TestMigrationSurvivesFailovers(t *testing.T) {
 	t.Parallel()
 	nodes := []string{"n1", "n2", "n3", "n4", "n5", "n6"}
-	config := redis.Cluster{NodeTimeout: time.Minute, FullCoverage: true}
-	config.Config = redis.Config{Binary: testenv.Program(t, "redis-server"), AppendOnly: redis.Never}
+	config := redis.Cluster{NodeTimeout: time.Minute, FullCoverage: true,
+		Binary: testenv.Program(t, "redis-server"), AppendOnly: redis.Never}
 	site := nodetest.New(t, nodes...)
 	started, err := server.Start(redisclient.NewCluster(config))(host.World{Nodes: nodes, Site: site, Keys: "k/"})
 	if err != nil {

@@ -24,8 +24,8 @@ func TestExistingRedisCluster(t *testing.T) {
 	t.Parallel()
 	const password, prefix, keys = "secret", "nines/ABCDEFGHIJKL/", 30
 	nodes := []string{"n1", "n2", "n3", "n4", "n5", "n6"}
-	config := redis.Cluster{NodeTimeout: time.Minute}
-	config.Config = redis.Config{Binary: testenv.Program(t, "redis-server"), AppendOnly: redis.Never, Password: password}
+	config := redis.Cluster{NodeTimeout: time.Minute,
+		Binary: testenv.Program(t, "redis-server"), AppendOnly: redis.Never, Password: password}
 	site := nodetest.New(t, nodes...)
 	started, err := server.Start(redisclient.NewCluster(config))(host.World{Nodes: nodes, Site: site, Keys: "theirs/"})
 	if err != nil {

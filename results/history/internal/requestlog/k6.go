@@ -158,11 +158,9 @@ func (k *k6Requests) begin(line int, p k6Point, s *k6Scenario) {
 	}
 	ok := strings.EqualFold(p.Expected, "true") || p.Expected == "" && isSuccessStatus([]byte(p.Status))
 	k.pending = k6Request{
-		request: request{
-			stamp: p.stamp, latency: p.value, outcome: outcomeOf(ok), method: p.Method,
-			label: k.labels.of([]byte(p.Method), []byte(cmp.Or(p.Name, p.URL))),
-		},
-		line: line, scenario: s, context: p.Scenario + p.Group,
+		stamp: p.stamp, latency: p.value, outcome: outcomeOf(ok), method: p.Method,
+		label: k.labels.of([]byte(p.Method), []byte(cmp.Or(p.Name, p.URL))),
+		line:  line, scenario: s, context: p.Scenario + p.Group,
 		redirect: isRedirect(p.Status), unconnected: !ok && cmp.Or(p.Status, "0") == "0" && p.ErrorCode != k6Refused,
 	}
 }
