@@ -19,7 +19,7 @@ func (n *node) observe(o *raft.Observation) bool {
 		}
 	case raft.PeerObservation:
 		if !d.Removed {
-			n.transfers.addFollower(o.Raft, d.Peer.ID)
+			n.transfers.addFollower(d.Peer.ID)
 		}
 	case raft.LeaderObservation:
 		switch d.LeaderAddr {

@@ -3,6 +3,7 @@ package hashiraft
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"runtime"
 	"slices"
 	"sync"
@@ -42,6 +43,9 @@ type node struct {
 func open(env replica.Env, cfg Config) (*node, error) {
 	if !env.Join && !slices.Contains(env.Members, env.ID) {
 		return nil, fmt.Errorf("node %q is not one of the members %v", env.ID, env.Members)
+	}
+	if err := checkPrivateFields(reflect.TypeFor[raft.Raft]()); err != nil {
+		return nil, err
 	}
 	n := &node{
 		env:       env,

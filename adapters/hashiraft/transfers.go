@@ -1,16 +1,19 @@
 package hashiraft
 
 import (
+	"fmt"
 	"reflect"
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 )
 
-// transfers follows the library's leadership transfers. Its API does not say how long one lasts, and cannot end one, so
-// two private fields are found by reflection. With a release that has other fields, the methods do nothing.
+// transfers follows the library's leadership transfers through its private fields, because its API does not suffice.
+// The future of a transfer fails at its timeout even if the library goes on refusing commands, nothing ends a blocked
+// transfer, and [proposals] cannot wait for the futures of refused commands.
 type transfers struct {
-	active *int32 // the library's flag, or nil
+	active       *int32        // the library's flag
+	replications reflect.Value // the library's map from followers to the state of their replication
 
 	// queues are the channels on which a transfer asks the replication to a follower to catch up. Each holds one
 	// request, and a further transfer blocks until replication takes it. If replication ends first, raft v1.7.3 never
@@ -19,30 +22,68 @@ type transfers struct {
 	queues []reflect.Value // owned by the library's main goroutine until the shutdown
 }
 
-func transfersOf(r *raft.Raft) transfers {
-	flag := leaderField(r, "leadershipTransferInProgress")
-	if flag.Kind() != reflect.Int32 {
-		return transfers{}
+// The private fields. The first is in raft.Raft, the next two are in the first, and the last is in a replication.
+const (
+	leaderField       = "leaderState"
+	activeField       = "leadershipTransferInProgress"
+	replicationsField = "replState"
+	queueField        = "triggerDeferErrorCh"
+)
+
+// checkPrivateFields reports whether the type raft.Raft has the fields that [transfers] reads. A program can be built
+// with another version of the library than nines requires.
+func checkPrivateFields(library reflect.Type) error {
+	var err error
+	field := func(in reflect.Type, name string, kind reflect.Kind) reflect.Type {
+		if err != nil {
+			return nil
+		}
+		if in.Kind() == reflect.Struct {
+			if f, ok := in.FieldByName(name); ok && f.Type.Kind() == kind {
+				return f.Type
+			}
+		}
+		err = fmt.Errorf("this version of hashicorp/raft has no %s field %s in %s, which the adapter needs: "+
+			"build with github.com/hashicorp/raft v1.7.3", kind, name, in)
+		return nil
 	}
-	return transfers{active: (*int32)(flag.Addr().UnsafePointer())}
+	leader := field(library, leaderField, reflect.Struct)
+	field(leader, activeField, reflect.Int32)
+	replications := field(leader, replicationsField, reflect.Map)
+	if err != nil {
+		return err
+	}
+	replication := replications.Elem()
+	if replication.Kind() == reflect.Pointer && replications.Key() == reflect.TypeFor[raft.ServerID]() {
+		replication = replication.Elem()
+	} else {
+		replication = replications // no struct, so the error names the map's type
+	}
+	field(replication, queueField, reflect.Chan)
+	return err
 }
 
-// inProgress reports whether the library refuses commands because of a transfer. A blocked one outlasts its future.
-func (t *transfers) inProgress() bool { return t.active != nil && atomic.LoadInt32(t.active) != 0 }
+// transfersOf needs a library that has passed [checkPrivateFields].
+func transfersOf(r *raft.Raft) transfers {
+	leader := privateField(reflect.ValueOf(r).Elem(), leaderField)
+	return transfers{
+		active:       (*int32)(privateField(leader, activeField).Addr().UnsafePointer()),
+		replications: privateField(leader, replicationsField),
+	}
+}
+
+// inProgress reports whether the library refuses commands because of a transfer.
+func (t *transfers) inProgress() bool { return atomic.LoadInt32(t.active) != 0 }
 
 // addFollower records the queue of a follower whose replication has started. It must run on the library's main goroutine.
-func (t *transfers) addFollower(r *raft.Raft, follower raft.ServerID) {
-	replications := leaderField(r, "replState")
-	if replications.Kind() != reflect.Map {
-		return
-	}
-	queue := privateField(replications.MapIndex(reflect.ValueOf(follower)), "triggerDeferErrorCh")
-	if queue.Kind() == reflect.Chan {
+func (t *transfers) addFollower(follower raft.ServerID) {
+	if replication := t.replications.MapIndex(reflect.ValueOf(follower)); replication.IsValid() {
+		queue := privateField(replication.Elem(), queueField)
 		t.queues = append(t.queues, reflect.ValueOf(queue.Interface())) // a copy, which does not retain the replication's state
 	}
 }
 
-// unblock ends the blocked transfers after the shutdown, because a remaining goroutine fails a trial in virtual time.
+// unblock ends the blocked transfers after the shutdown, so that their goroutines do not leak.
 // Ending them earlier would hide an outage that an application has too.
 func (t *transfers) unblock() {
 	for _, queue := range t.queues {
@@ -52,19 +93,8 @@ func (t *transfers) unblock() {
 	}
 }
 
-func leaderField(r *raft.Raft, name string) reflect.Value {
-	return privateField(privateField(reflect.ValueOf(r), "leaderState"), name)
-}
-
-// privateField returns a field of an addressable struct, or of a pointer to one. It returns the zero Value if there is none.
+// privateField returns a field of an addressable struct.
 func privateField(of reflect.Value, name string) reflect.Value {
-	of = reflect.Indirect(of)
-	if of.Kind() != reflect.Struct {
-		return reflect.Value{}
-	}
 	field := of.FieldByName(name)
-	if !field.IsValid() {
-		return field
-	}
 	return reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem()
 }

@@ -2,6 +2,8 @@ package hashiraft
 
 import (
 	"errors"
+	"reflect"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -58,4 +60,32 @@ func TestWriteDuringATransferIsRejectedAtOnce(t *testing.T) {
 			t.Errorf("Submit returned %v, want a rejection, as from the library", err)
 		}
 	})
+}
+
+func TestMissingPrivateFieldIsAnError(t *testing.T) {
+	type replication struct{ triggerDeferErrorCh chan int }
+	type leader[Flag, Replications any] struct {
+		leadershipTransferInProgress Flag
+		replState                    Replications
+	}
+	type library[Leader any] struct{ leaderState Leader }
+	type replications = map[raft.ServerID]*replication
+	for _, c := range []struct {
+		library any
+		missing string
+	}{
+		{library[leader[int32, replications]]{leader[int32, replications]{1, replications{"n1": {nil}}}}, ""},
+		{struct{}{}, leaderField},
+		{library[*leader[int32, replications]]{}, leaderField},
+		{library[leader[bool, replications]]{}, activeField},
+		{library[leader[int32, []*replication]]{}, replicationsField},
+		{library[leader[int32, map[string]*replication]]{}, queueField},
+		{library[leader[int32, map[raft.ServerID]replication]]{}, queueField},
+		{library[leader[int32, map[raft.ServerID]*struct{}]]{}, queueField},
+	} {
+		err := checkPrivateFields(reflect.TypeOf(c.library))
+		if (err == nil) != (c.missing == "") || err != nil && !strings.Contains(err.Error(), " field "+c.missing+" ") {
+			t.Errorf("%T: got %v, want the missing field %q", c.library, err, c.missing)
+		}
+	}
 }
