@@ -37,5 +37,6 @@ const (
 	NoteReadBackError = "first error of the read back" // an error of the final reads
 
 	NoteUnusableResponses = "unusable responses" // the malformed responses of Maelstrom nodes
+	NoteGoroutinesLeft    = "goroutines left"    // the goroutines that outlived a trial in virtual time
 	NoteFinding           = "finding"            // what nines explore found in the trial, if no consistency check shows it
 )

@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"nines/analysis"
@@ -47,4 +48,14 @@ func TestNodeThatNeverServesAgainLeadsTheSummary(t *testing.T) {
 			messages.Check(t, c.name, messageText(headline[0]))
 		}
 	}
+}
+
+func TestLeakedGoroutinesAreAWarning(t *testing.T) {
+	all := withChecks(analysis.VerdictOK)
+	all[1].Facts.Notes = map[string]string{results.NoteGoroutinesLeft: "main.tick (main.go:7)"}
+	var shown strings.Builder
+	if err := Ending(&shown, all, View{Width: 100}); err != nil {
+		t.Fatal(err)
+	}
+	mustSay(t, shown.String(), "Leaked goroutines", "main.tick (main.go:7)")
 }

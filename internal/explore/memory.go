@@ -115,7 +115,7 @@ func (m *Memory) Rerun(ctx context.Context, j Job, changes Changes) (Outcome, er
 	cfg.EarlyEnd.AtFlood = func() bool { return !changes.throughFlood || ctx.Err() != nil }
 	var r trial.Result
 	if x.Virtual() {
-		bubble := virtualtime.Bubble{Timeout: HangTimeout, FullTimeout: !x.IsService(), Today: x.IsService(), Stuck: m.stuck}
+		bubble := virtualtime.Bubble{Timeout: HangTimeout, FullTimeout: !x.IsService(), Today: x.IsService(), Stuck: m.stuck, Searching: true}
 		r, err = bubble.Run(cfg)
 	} else {
 		r, err = runUntil(ctx, cfg, changes.Until)

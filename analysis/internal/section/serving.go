@@ -15,7 +15,7 @@ import (
 	"nines/results"
 )
 
-// servingNodes says which nodes served if not all did, and whether nodes sent malformed responses.
+// servingNodes says which nodes served if not all did, and whether nodes sent malformed responses or leaked goroutines.
 func servingNodes(run *view.Run) (all []Message) {
 	for _, s := range run.Systems {
 		of := ""
@@ -23,12 +23,13 @@ func servingNodes(run *view.Run) (all []Message) {
 			of = " of " + s.Name
 		}
 		var sets, malformed []string
-		var notResent string
+		var notResent, leaked string
 		for _, t := range s.Trials {
 			if f := &t.Facts; f.Serving != nil {
 				sets = appendNew(sets, humanize.All(f.Serving))
 			}
 			notResent = cmp.Or(notResent, t.Facts.Notes[recordvalues.NoteDuplicates])
+			leaked = cmp.Or(leaked, t.Facts.Notes[results.NoteGoroutinesLeft])
 			if text := t.Facts.Notes[results.NoteUnusableResponses]; text != "" {
 				malformed = append(malformed, text)
 			}
@@ -40,6 +41,9 @@ func servingNodes(run *view.Run) (all []Message) {
 		}
 		if notResent != "" {
 			all = append(all, Message{Severity: view.Warning, Label: "No retries" + of, Text: notResent})
+		}
+		if leaked != "" {
+			all = append(all, Message{Severity: view.Warning, Label: "Leaked goroutines" + of, Text: leaked})
 		}
 		if s.Facts().Implementation.OwnFiles {
 			all = append(all, ownFiles(s.Name, s.Facts()))

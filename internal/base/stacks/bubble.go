@@ -73,6 +73,26 @@ func Distinct(all []Goroutine) string {
 	return strings.Join(texts, "\n\n")
 }
 
+// Names lists goroutines in one line, each by the function that it runs and the call in which it waits.
+func Names(all []Goroutine) string {
+	var names []string
+	for _, g := range distinct(all) {
+		name := "a goroutine of the runtime"
+		if calls := g.frames(); len(calls) > 0 {
+			name = calls[len(calls)-1].String()
+			if len(calls) > 1 {
+				name += " in " + calls[0].String()
+			}
+		}
+		if g.others > 0 {
+			name = fmt.Sprintf("%d of %s", g.others+1, name)
+		}
+		names = append(names, name)
+	}
+	slices.Sort(names) // the order of a dump varies
+	return strings.Join(names, "; ")
+}
+
 // A group is the first of the goroutines that have the same calls on their stacks.
 type group struct {
 	Goroutine

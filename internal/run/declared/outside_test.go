@@ -29,7 +29,7 @@ import (
 
 func TestMain(m *testing.M) {
 	runtime.GOMAXPROCS(1)
-	goleak.VerifyTestMain(m)
+	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction(runtime.FuncForPC(reflect.ValueOf(outliveTrial).Pointer()).Name()))
 }
 
 type history struct {
@@ -48,24 +48,33 @@ func (h *history) RecordTxn(r bench.TxnRecord) error {
 // run runs a short trial in virtual time. err is an error in its scenario.
 func run(t *testing.T, all setup.Systems, name, fields string) (h *history, r trial.Result, err error) {
 	t.Helper()
+	h, cfg, err := configure(t, all, name, fields)
+	if err != nil {
+		return nil, r, err
+	}
+	bubble := virtualtime.Bubble{Timeout: virtualtime.DefaultTimeout, FullTimeout: true}
+	r, err = bubble.Run(cfg)
+	return h, r, err
+}
+
+func configure(t *testing.T, all setup.Systems, name, fields string) (h *history, cfg trial.Config, err error) {
+	t.Helper()
 	text := fmt.Sprintf("{systems: [%s], time: virtual, duration: 6s, load: {rate: 30}, probes: {rate: 5}, %s}", name, fields)
 	s, err := scenario.Parse("test", []byte(text), all.Catalog())
 	if err != nil {
-		return nil, r, err
+		return nil, cfg, err
 	}
 	x, err := all.Specify(setup.List(s)[0])
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg, _, err := x.Config("")
+	cfg, _, err = x.Config("")
 	if err != nil {
 		t.Fatal(err)
 	}
 	h = new(history)
 	cfg.Recorder, cfg.Txns = h, h
-	bubble := virtualtime.Bubble{Timeout: virtualtime.DefaultTimeout, FullTimeout: true}
-	r, err = bubble.Run(cfg)
-	return h, r, err
+	return h, cfg, nil
 }
 
 func runOutside(t *testing.T, s system.System, fields string) (*history, trial.Result, error) {

@@ -20,7 +20,6 @@ import (
 	"nines/internal/base/stacks"
 	"nines/internal/run/setup"
 	"nines/internal/run/usage"
-	"nines/results"
 )
 
 // DefaultTimeout is a [Bubble.Timeout] that no healthy trial reaches.
@@ -76,14 +75,17 @@ type Bubble struct {
 	// stuck bubble cannot be cancelled.
 	//
 	// If it is nil, the process must go on, as in a Go test. Run then abandons a stuck bubble, and returns an
-	// error with the stacks. It also abandons the goroutines that outlive a trial.
+	// error with the stacks.
 	Stuck func(error)
+	// Searching skips the note on goroutines that outlive a trial. Finding them dumps those of all earlier trials too,
+	// which takes quadratic time over the thousands of trials of a search.
+	Searching bool
 	// Follow, if set, is given a function that reads the trial's clock from outside the bubble.
 	Follow func(now func() time.Duration)
 }
 
 // Run runs one trial. It sets GOMAXPROCS to 1 meanwhile, because the goroutines of a bubble take turns,
-// which is faster on one CPU.
+// which is faster on one CPU. Goroutines that outlive the trial are abandoned, and named in its notes.
 func (b *Bubble) Run(cfg trial.Config) (trial.Result, error) {
 	began := time.Now()
 	clock := &bubbleClock{to: cfg.Recorder, finished: make(chan struct{})}
@@ -107,8 +109,8 @@ func (b *Bubble) Run(cfg trial.Config) (trial.Result, error) {
 			go clock.pass(ctx, cfg.Facts.Duration+cfg.Settle)
 		}
 		result, err = trial.Run(ctx, cfg)
+		close(clock.finished)
 		if l := lingerer.Load(); l != nil {
-			close(clock.finished)
 			(*l).AwaitExit()
 		}
 	})
@@ -118,8 +120,9 @@ func (b *Bubble) Run(cfg trial.Config) (trial.Result, error) {
 	if stuck != nil {
 		return trial.Result{}, stuck
 	}
-	if clock.leaked.Load() {
-		noteLeak(&result.Facts)
+	if clock.leaked.Load() && !b.Searching {
+		left, _ := clock.goroutines()
+		noteLeak(&result.Facts, left)
 	}
 	result.Facts.Started = began
 	return result, err
@@ -154,9 +157,7 @@ func (b *Bubble) enter(clock *bubbleClock, task func(context.Context)) error {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		if b.Stuck == nil {
-			defer tolerateLeak(&clock.leaked)
-		}
+		defer tolerateLeak(&clock.leaked)
 		// Package synctest uses only the name and the output of a test, which may be empty.
 		synctest.Test(cmp.Or(b.T, new(testing.T)), func(t *testing.T) {
 			clock.bubble.Store(new(stacks.Current().Bubble))
@@ -164,26 +165,6 @@ func (b *Bubble) enter(clock *bubbleClock, task func(context.Context)) error {
 		})
 	}()
 	return b.await(clock, ended)
-}
-
-// tolerateLeak recovers from the panic with which package synctest reports goroutines that remain. Their clock has
-// stopped, so they never run again.
-func tolerateLeak(leaked *atomic.Bool) {
-	p := recover()
-	if p == nil {
-		return
-	}
-	if !strings.Contains(fmt.Sprint(p), "blocked goroutines remain") {
-		panic(p)
-	}
-	leaked.Store(true)
-}
-
-func noteLeak(f *results.Facts) {
-	if f.Notes == nil {
-		f.Notes = make(map[string]string)
-	}
-	f.Notes["goroutines left"] = "some goroutines of the system did not end when its nodes and clients were closed"
 }
 
 // enoughLooks is how often a bubble must be seen blocked. A lock that is held outside it may be released meanwhile.
@@ -288,7 +269,7 @@ type bubbleClock struct {
 	bubble atomic.Pointer[string] // see [stacks.Goroutine.Bubble]
 
 	passed    atomic.Int64  // nanoseconds into the measured period, to within a second; samples can lag far behind
-	finished  chan struct{} // closed when only the shutdown of a [Lingerer] remains
+	finished  chan struct{} // closed when the trial has its result
 	leaked    atomic.Bool   // goroutines outlive the trial
 	abandoned atomic.Bool   // the recorder is gone
 }
