@@ -195,7 +195,17 @@ func TestPanicKeepsTheSchedule(t *testing.T) {
 func TestArtifacts(t *testing.T) {
 	g := newGoTest(t)
 	g.run("leaks", append(benchmark, "-test.artifacts"), true, "fault=crash(n1)", " 0 lost-writes/op")
-	g.wantFile("_artifacts/*/*/report.html")
+	// Package testing chooses the directories below _artifacts.
+	reports := 0
+	err := filepath.WalkDir(filepath.Join(g.dir, "_artifacts"), func(path string, _ os.DirEntry, err error) error {
+		if filepath.Base(path) == "report.html" {
+			reports++
+		}
+		return err
+	})
+	if err != nil || reports != 1 {
+		t.Errorf("found %d reports, want one: %v", reports, err)
+	}
 }
 
 func TestScenarioErrors(t *testing.T) {

@@ -34,7 +34,7 @@ func TestLinKV(t *testing.T) {
 		{`"type":"read","key":"k"`, "read_ok 0 3"},
 		{`"type":"ts"`, "error 10 "},
 	} {
-		if r := request(t, s, "n1", step[0]); fmt.Sprintf("%s %d %s", r.Type, r.Code, r.Value) != step[1] {
+		if r := request(t, s, "n1", step[0]); fmt.Sprintf("%s %d %s", r.Type, r.Code, string(r.Value)) != step[1] {
 			t.Errorf("%s: got %+v, want %s", step[0], r, step[1])
 		}
 	}
