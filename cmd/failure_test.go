@@ -218,23 +218,33 @@ func TestKilled(t *testing.T) {
 func TestFullDisk(t *testing.T) {
 	testenv.Integration(t)
 	t.Setenv("NINES_RESOURCE_CHECK", "off") // the resource check would refuse these runs before the disk is full
+	// The manifest grows with the metrics and the libraries, and an update needs room for a second copy.
+	planned, _ := plannedRun(t, "--systems", "null")
+	file, err := os.Stat(planned.Path(results.ManifestFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const page = 4 << 10
+	manifest := file.Size() + page
 	for _, c := range []struct {
-		name, size string
-		args       []string
-		names      string // the file, trial or command that the error names
-		kept       string // the trials that must be kept
+		name  string
+		size  int64
+		args  []string
+		names string // the file, trial or command that the error names
+		kept  string // the trials that must be kept
 	}{
-		{"at once", "4k", nil, "manifest.json", ""},
-		{"samples", "60k", []string{"--systems", "null", "--rate", "20000"}, "samples.parquet", ""},
-		{"nodes", "200k", []string{"--systems", "null,single", "--set", "disk.kind=files", "--set", "workload.value_size=2000"},
+		{"at once", page, nil, "manifest.json", ""},
+		{"start of a trial", manifest + page, []string{"--systems", "null"}, "manifest.json", ""},
+		{"samples", 2*manifest + page, []string{"--systems", "null", "--rate", "20000"}, "samples.parquet", ""},
+		{"nodes", 2*manifest + 140<<10, []string{"--systems", "null,single", "--set", "disk.kind=files", "--set", "workload.value_size=2000"},
 			"single-1", "null-1 done, single-1 planned"},
-		{"report", "180k", []string{"--systems", "null"}, "nines report ", "null-1 done"},
+		{"report", 2*manifest + 120<<10, []string{"--systems", "null"}, "nines report ", "null-1 done"},
 	} {
 		at := filepath.Join(t.TempDir(), "full")
 		if err := os.Mkdir(at, 0o755); err != nil {
 			t.Fatal(err)
 		}
-		testenv.Require(t, os.NewSyscallError("mount", syscall.Mount("tmpfs", at, "tmpfs", 0, "size="+c.size)))
+		testenv.Require(t, os.NewSyscallError("mount", syscall.Mount("tmpfs", at, "tmpfs", 0, "size="+strconv.FormatInt(c.size, 10))))
 		t.Cleanup(func() {
 			if err := syscall.Unmount(at, 0); err != nil {
 				t.Error(err)
@@ -244,6 +254,9 @@ func TestFullDisk(t *testing.T) {
 		out, errs, code := nines(t, shortRunArgs(dir, c.args...)...)
 		if code != exit.Usage || out != "" || !strings.Contains(errs, syscall.ENOSPC.Error()) || !strings.Contains(errs, c.names) {
 			t.Errorf("%s: exit code %d, output %q:\n%s", c.name, code, out, errs)
+		}
+		if strings.Count(errs, results.ManifestFile) > 1 {
+			t.Errorf("%s: the file is named twice:\n%s", c.name, errs)
 		}
 		if c.name == "nodes" { // the other errors name temporary files
 			cause, _, _ := strings.Cut(finalError(t, errs), "\n")

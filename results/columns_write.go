@@ -55,7 +55,7 @@ func (f *columnFile[R]) write(rows []R) error {
 		return f.err
 	}
 	if _, err := f.out.Write(rows); err != nil {
-		f.err = fmt.Errorf("write %s: %w", f.file.path, err)
+		f.err = writeError(f.file.path, err)
 	}
 	return f.err
 }
@@ -66,7 +66,7 @@ func (f *columnFile[R]) endGroup() error {
 		return f.err
 	}
 	if err := f.out.Flush(); err != nil {
-		f.err = fmt.Errorf("write %s: %w", f.file.path, err)
+		f.err = writeError(f.file.path, err)
 	}
 	return f.err
 }
@@ -83,7 +83,7 @@ func (f *columnFile[R]) close() error {
 	}
 	f.err = errClosed
 	if err := errors.Join(f.out.Close(), f.buf.Flush()); err != nil {
-		return fmt.Errorf("write %s: %w", f.file.path, err)
+		return writeError(f.file.path, err)
 	}
 	return f.file.commit()
 }

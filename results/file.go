@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
@@ -31,25 +33,35 @@ func WriteFile(path string, write func(io.Writer) error) error {
 	defer f.abort()
 	w := bufio.NewWriterSize(f.tmp, 1<<16)
 	if err := write(w); err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
+		return writeError(path, err)
 	}
 	if err := w.Flush(); err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
+		return writeError(path, err)
 	}
 	return f.commit()
 }
 
-// WriteJSON atomically writes v as an indented JSON file. If v cannot be encoded, it returns before
-// touching the directory.
-func WriteJSON(path string, v any) error {
-	b, err := json.MarshalIndent(v, "", "  ")
-	if err != nil {
-		return fmt.Errorf("encode %s: %w", path, err)
+// writeError names a file once, and not by its temporary name.
+func writeError(path string, err error) error {
+	if failed, ok := errors.AsType[*os.PathError](err); ok && failed.Op == "write" {
+		err = failed.Err
 	}
-	return WriteFile(path, func(w io.Writer) error {
-		_, err := w.Write(append(b, '\n'))
+	return fmt.Errorf("write %s: %w", path, err)
+}
+
+// WriteJSON atomically writes v as an indented JSON file.
+func WriteJSON(path string, v any) error {
+	return WriteFile(path, func(w io.Writer) error { return EncodeJSON(w, v) })
+}
+
+// EncodeJSON writes v as indented JSON, and a line break. It writes as it encodes, because the timeline of a day takes
+// over 100 MB. The options of version 1 keep the format of the files, such as durations in nanoseconds.
+func EncodeJSON(w io.Writer, v any) error {
+	if err := jsonv2.MarshalWrite(w, v, json.DefaultOptionsV1(), jsontext.WithIndent("  ")); err != nil {
 		return err
-	})
+	}
+	_, err := io.WriteString(w, "\n")
+	return err
 }
 
 // ReadJSON reads a file written by [WriteJSON] into v, and rejects other schema versions. what names the
@@ -142,7 +154,7 @@ func (f *atomicFile) commit() error {
 	}
 	if err != nil {
 		os.Remove(f.name)
-		return fmt.Errorf("write %s: %w", f.path, err)
+		return writeError(f.path, err)
 	}
 	return syncDir(filepath.Dir(f.path))
 }

@@ -2,7 +2,6 @@ package results
 
 import (
 	"cmp"
-	"fmt"
 	"path/filepath"
 	"sync"
 	"time"
@@ -93,7 +92,7 @@ func (w *SampleWriter) Record(batch []bench.Sample) error {
 	}
 	for i := range batch {
 		if err := w.deferred.Add(0, &batch[i]); err != nil {
-			w.out.err = fmt.Errorf("write %s: %w", w.out.file.path, err)
+			w.out.err = writeError(w.out.file.path, err)
 			break
 		}
 	}

@@ -24,7 +24,7 @@ type Trial struct {
 }
 
 // Begin creates the directory of a trial. It removes any files of an interrupted attempt at the same
-// trial.
+// trial. After an error, the trial has no directory.
 func (r *Run) Begin(trial, system string, repeat int) (*Trial, error) {
 	if err := checkTrialName(trial); err != nil {
 		return nil, err
@@ -38,10 +38,13 @@ func (r *Run) Begin(trial, system string, repeat int) (*Trial, error) {
 		return nil, fmt.Errorf("begin trial %s: %w", trial, err)
 	}
 	var err error
-	if t.Samples, err = CreateSamples(filepath.Join(t.dir, SamplesFile)); err != nil {
-		return nil, fmt.Errorf("begin trial %s: %w", trial, err)
+	if t.Samples, err = CreateSamples(filepath.Join(t.dir, SamplesFile)); err == nil {
+		if err = r.mark(t.entry); err == nil {
+			return t, nil
+		}
+		t.Samples.discard()
 	}
-	return t, r.mark(t.entry)
+	return nil, errors.Join(fmt.Errorf("begin trial %s: %w", trial, err), os.RemoveAll(t.dir))
 }
 
 // Txns returns the trial's transaction writer, which it creates on the first call. Finish closes it.
