@@ -12,7 +12,6 @@ import (
 	"nines/analysis/internal/allparts"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/longjson"
 	"nines/results"
 )
 
@@ -41,10 +40,7 @@ func Trial(dir string, opts Options) (Summary, error) {
 		return Summary{}, err
 	}
 	// The summary is written last, so that [Known] finds it only if all files are complete.
-	err = results.WriteFile(filepath.Join(dir, results.TrialSummaryFile), func(w io.Writer) error {
-		return longjson.Write(w, &s, "timeline", 1, &s.Timeline)
-	})
-	return s, err
+	return s, results.WriteJSON(filepath.Join(dir, results.TrialSummaryFile), &s)
 }
 
 // Known returns the summary that [Trial] wrote, if it is up to date: the binary that the argument by

@@ -1,12 +1,13 @@
 package episodes
 
 import (
-	"encoding/json"
+	"encoding/json/jsontext"
 	"math"
 	"slices"
 
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/number"
 	"nines/analysis/stats"
 )
 
@@ -45,12 +46,21 @@ type Share struct {
 //
 // Censored values enter the lower bound as observed, and the upper bound as infinite, so the interval is
 // valid whatever their true values are.
-type Estimate struct{ Value, Lo, Hi float64 }
+type Estimate struct {
+	Value float64 `json:"value"`
+	Lo    float64 `json:"lo"`
+	Hi    float64 `json:"hi"`
+}
 
 // A Point is a step of the survival curve: an estimated fraction Survival of the values exceeds At. Lo
 // and Hi are Greenwood's limits on the log(-log S) scale (Kalbfleisch and Prentice 1980, §1.4). They
 // are NaN where Survival is 0.
-type Point struct{ At, Survival, Lo, Hi float64 }
+type Point struct {
+	At       float64 `json:"at"`
+	Survival float64 `json:"survival"`
+	Lo       float64 `json:"lo"`
+	Hi       float64 `json:"hi"`
+}
 
 // distribution summarizes values, which may be in any order.
 func distribution(values []Bound) Distribution {
@@ -119,45 +129,26 @@ func curve(km stats.Survival) []Point {
 	return out
 }
 
-type estimateJSON struct {
-	Value analysis.MS `json:"value"`
-	Lo    analysis.MS `json:"lo"`
-	Hi    analysis.MS `json:"hi"`
+// MarshalJSONTo writes missing values as null.
+func (e Estimate) MarshalJSONTo(out *jsontext.Encoder) error {
+	type fields Estimate
+	return number.Encode(out, fields(e))
 }
 
-// MarshalJSON writes NaN as null and +Inf as "inf".
-func (e Estimate) MarshalJSON() ([]byte, error) {
-	return json.Marshal(estimateJSON{analysis.MS(e.Value), analysis.MS(e.Lo), analysis.MS(e.Hi)})
+// UnmarshalJSONFrom reads what MarshalJSONTo writes.
+func (e *Estimate) UnmarshalJSONFrom(in *jsontext.Decoder) error {
+	type fields Estimate
+	return number.Decode(in, (*fields)(e))
 }
 
-// UnmarshalJSON reads what MarshalJSON writes.
-func (e *Estimate) UnmarshalJSON(data []byte) error {
-	var v estimateJSON
-	if err := json.Unmarshal(data, &v); err != nil {
-		return err
-	}
-	*e = Estimate{float64(v.Value), float64(v.Lo), float64(v.Hi)}
-	return nil
+// MarshalJSONTo writes missing values as null.
+func (p Point) MarshalJSONTo(out *jsontext.Encoder) error {
+	type fields Point
+	return number.Encode(out, fields(p))
 }
 
-type pointJSON struct {
-	At       analysis.MS `json:"at"`
-	Survival analysis.MS `json:"survival"`
-	Lo       analysis.MS `json:"lo"`
-	Hi       analysis.MS `json:"hi"`
-}
-
-// MarshalJSON writes NaN as null.
-func (p Point) MarshalJSON() ([]byte, error) {
-	return json.Marshal(pointJSON{analysis.MS(p.At), analysis.MS(p.Survival), analysis.MS(p.Lo), analysis.MS(p.Hi)})
-}
-
-// UnmarshalJSON reads what MarshalJSON writes.
-func (p *Point) UnmarshalJSON(data []byte) error {
-	var v pointJSON
-	if err := json.Unmarshal(data, &v); err != nil {
-		return err
-	}
-	*p = Point{float64(v.At), float64(v.Survival), float64(v.Lo), float64(v.Hi)}
-	return nil
+// UnmarshalJSONFrom reads what MarshalJSONTo writes.
+func (p *Point) UnmarshalJSONFrom(in *jsontext.Decoder) error {
+	type fields Point
+	return number.Decode(in, (*fields)(p))
 }

@@ -1,9 +1,9 @@
 package episodes
 
 import (
-	"encoding/json"
+	"encoding/json/jsontext"
 
-	"nines/analysis"
+	"nines/analysis/internal/number"
 )
 
 // Figures has one T for each metric of an episode: either the value of one episode, or the distribution
@@ -71,26 +71,18 @@ func (f *Figures[T]) all() []*T {
 // A Bound is the value of a metric in one episode. It is NaN if there is none, and a lower bound if it
 // is censored.
 type Bound struct {
-	Value    float64
-	Censored bool
+	Value    float64 `json:"value"`
+	Censored bool    `json:"censored,omitempty"`
 }
 
-type boundJSON struct {
-	Value    analysis.MS `json:"value"`
-	Censored bool        `json:"censored,omitempty"`
+// MarshalJSONTo writes missing values as null.
+func (b Bound) MarshalJSONTo(out *jsontext.Encoder) error {
+	type fields Bound
+	return number.Encode(out, fields(b))
 }
 
-// MarshalJSON writes NaN as null.
-func (b Bound) MarshalJSON() ([]byte, error) {
-	return json.Marshal(boundJSON{analysis.MS(b.Value), b.Censored})
-}
-
-// UnmarshalJSON reads what MarshalJSON writes.
-func (b *Bound) UnmarshalJSON(data []byte) error {
-	var v boundJSON
-	if err := json.Unmarshal(data, &v); err != nil {
-		return err
-	}
-	*b = Bound{float64(v.Value), v.Censored}
-	return nil
+// UnmarshalJSONFrom reads what MarshalJSONTo writes.
+func (b *Bound) UnmarshalJSONFrom(in *jsontext.Decoder) error {
+	type fields Bound
+	return number.Decode(in, (*fields)(b))
 }

@@ -1,7 +1,7 @@
 package availability
 
 import (
-	"encoding/json"
+	"encoding/json/jsontext"
 	"time"
 
 	"nines/analysis/internal/downtime"
@@ -59,33 +59,14 @@ func (t *trial) loadOf(kind bench.Kind, cutoff time.Duration) KindOut {
 	return k
 }
 
-type kindMetrics struct {
-	SuccessRatio         number.MS `json:"success_ratio"`
-	IntervalAvailability number.MS `json:"interval_availability"`
-	UserUptime           number.MS `json:"user_uptime"`
+// MarshalJSONTo writes missing values as null.
+func (k KindOut) MarshalJSONTo(out *jsontext.Encoder) error {
+	type fields KindOut
+	return number.Encode(out, fields(k))
 }
 
-type plainKind KindOut
-
-type deepKind struct{ *plainKind }
-
-type kindJSON struct {
-	deepKind
-	kindMetrics
-}
-
-// MarshalJSON writes missing values as null.
-func (k KindOut) MarshalJSON() ([]byte, error) {
-	return json.Marshal(kindJSON{deepKind{(*plainKind)(&k)}, kindMetrics{number.MS(k.SuccessRatio), number.MS(k.IntervalAvailability), number.MS(k.UserUptime)}})
-}
-
-// UnmarshalJSON reads what MarshalJSON writes.
-func (k *KindOut) UnmarshalJSON(b []byte) error {
-	v := kindJSON{deepKind: deepKind{(*plainKind)(k)}}
-	if err := json.Unmarshal(b, &v); err != nil {
-		return err
-	}
-	f := v.kindMetrics
-	k.SuccessRatio, k.IntervalAvailability, k.UserUptime = float64(f.SuccessRatio), float64(f.IntervalAvailability), float64(f.UserUptime)
-	return nil
+// UnmarshalJSONFrom reads what MarshalJSONTo writes.
+func (k *KindOut) UnmarshalJSONFrom(in *jsontext.Decoder) error {
+	type fields KindOut
+	return number.Decode(in, (*fields)(k))
 }

@@ -1,7 +1,7 @@
 package downtime
 
 import (
-	"encoding/json"
+	"encoding/json/jsontext"
 	"math"
 	"time"
 
@@ -212,33 +212,16 @@ func (e *Episode) censor() {
 	}
 }
 
-type episodeMetrics struct {
-	Baseline number.MS `json:"baseline_ops_s"`
-	LostOps  number.MS `json:"lost_ops"`
+// MarshalJSONTo writes missing values as null.
+func (e Episode) MarshalJSONTo(out *jsontext.Encoder) error {
+	type fields Episode
+	return number.Encode(out, fields(e))
 }
 
-type plainEpisode Episode
-
-type deepEpisode struct{ *plainEpisode }
-
-type episodeJSON struct {
-	deepEpisode
-	episodeMetrics
-}
-
-// MarshalJSON writes missing values as null.
-func (e Episode) MarshalJSON() ([]byte, error) {
-	return json.Marshal(episodeJSON{deepEpisode{(*plainEpisode)(&e)}, episodeMetrics{number.MS(e.Baseline), number.MS(e.LostOps)}})
-}
-
-// UnmarshalJSON reads what MarshalJSON writes.
-func (e *Episode) UnmarshalJSON(b []byte) error {
-	v := episodeJSON{deepEpisode: deepEpisode{(*plainEpisode)(e)}}
-	if err := json.Unmarshal(b, &v); err != nil {
-		return err
-	}
-	e.Baseline, e.LostOps = float64(v.episodeMetrics.Baseline), float64(v.episodeMetrics.LostOps)
-	return nil
+// UnmarshalJSONFrom reads what MarshalJSONTo writes.
+func (e *Episode) UnmarshalJSONFrom(in *jsontext.Decoder) error {
+	type fields Episode
+	return number.Decode(in, (*fields)(e))
 }
 
 // AtWorst returns the longest of the full downtime, the read downtime and the write downtime.

@@ -1,7 +1,7 @@
 package downtime
 
 import (
-	"encoding/json"
+	"encoding/json/jsontext"
 	"math"
 	"time"
 
@@ -81,25 +81,14 @@ func independent(bins []float64) float64 {
 	return float64(len(bins))
 }
 
-type lastingJSON struct {
-	From    number.MS `json:"from_ms"`
-	To      number.MS `json:"to_ms"`
-	Share   number.MS `json:"share"`
-	Noise   number.MS `json:"noise"`
-	Damaged bool      `json:"damaged"`
+// MarshalJSONTo writes missing values as null.
+func (l Lasting) MarshalJSONTo(out *jsontext.Encoder) error {
+	type fields Lasting
+	return number.Encode(out, fields(l))
 }
 
-// MarshalJSON writes missing values as null.
-func (l Lasting) MarshalJSON() ([]byte, error) {
-	return json.Marshal(lastingJSON{l.From, l.To, number.MS(l.Share), number.MS(l.Noise), l.Damaged})
-}
-
-// UnmarshalJSON reads what MarshalJSON writes.
-func (l *Lasting) UnmarshalJSON(b []byte) error {
-	var v lastingJSON
-	if err := json.Unmarshal(b, &v); err != nil {
-		return err
-	}
-	*l = Lasting{v.From, v.To, float64(v.Share), float64(v.Noise), v.Damaged}
-	return nil
+// UnmarshalJSONFrom reads what MarshalJSONTo writes.
+func (l *Lasting) UnmarshalJSONFrom(in *jsontext.Decoder) error {
+	type fields Lasting
+	return number.Decode(in, (*fields)(l))
 }

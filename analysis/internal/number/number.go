@@ -2,10 +2,7 @@
 package number
 
 import (
-	"encoding/json"
-	"fmt"
 	"math"
-	"strconv"
 	"time"
 
 	"nines/bench"
@@ -40,62 +37,14 @@ func Ratio(part, whole float64) float64 {
 }
 
 // A Range is an estimate with its 95% confidence interval. Missing values are NaN.
-type Range struct{ Mean, Lo, Hi float64 }
+type Range struct {
+	Mean float64 `json:"mean"`
+	Lo   float64 `json:"lo"`
+	Hi   float64 `json:"hi"`
+}
 
 // NoRange is a missing estimate.
 var NoRange = Range{math.NaN(), math.NaN(), math.NaN()}
-
-// rangeJSON is the JSON form of [Range].
-type rangeJSON struct {
-	Mean MS `json:"mean"`
-	Lo   MS `json:"lo"`
-	Hi   MS `json:"hi"`
-}
-
-// MarshalJSON writes missing values as null.
-func (r Range) MarshalJSON() ([]byte, error) {
-	return json.Marshal(rangeJSON{MS(r.Mean), MS(r.Lo), MS(r.Hi)})
-}
-
-// UnmarshalJSON reads what MarshalJSON writes.
-func (r *Range) UnmarshalJSON(b []byte) error {
-	var v rangeJSON
-	if err := json.Unmarshal(b, &v); err != nil {
-		return err
-	}
-	*r = Range{float64(v.Mean), float64(v.Lo), float64(v.Hi)}
-	return nil
-}
-
-// MarshalJSON writes +Inf as the string "inf" and NaN as null.
-func (m MS) MarshalJSON() ([]byte, error) {
-	switch f := float64(m); {
-	case math.IsInf(f, 1):
-		return []byte(`"inf"`), nil
-	case math.IsNaN(f):
-		return []byte("null"), nil
-	default:
-		return strconv.AppendFloat(nil, f, 'f', -1, 64), nil
-	}
-}
-
-// UnmarshalJSON reads what MarshalJSON writes.
-func (m *MS) UnmarshalJSON(b []byte) error {
-	switch string(b) {
-	case `"inf"`:
-		*m = MS(math.Inf(1))
-		return nil
-	case "null":
-		*m = MS(math.NaN())
-		return nil
-	}
-	var f float64
-	if err := json.Unmarshal(b, &f); err != nil {
-		return fmt.Errorf("a time in milliseconds: %w", err)
-	}
-	*m = MS(f)
-	return nil
-}
 
 // NaN returns a missing time.
 func NaN() MS { return MS(math.NaN()) }

@@ -1,7 +1,7 @@
 package speed
 
 import (
-	"encoding/json"
+	"encoding/json/jsontext"
 	"math"
 	"time"
 
@@ -89,44 +89,26 @@ func (t *trial) servers() *Servers {
 	return &Servers{CPU: cpu, Memory: float64(u.Servers.Memory) / 1e6}
 }
 
-// serversJSON is the JSON form of [Servers].
-type serversJSON struct {
-	CPU    number.MS `json:"cpu_us_per_op"`
-	Memory float64   `json:"memory_mb"`
+// MarshalJSONTo writes missing values as null.
+func (s Servers) MarshalJSONTo(out *jsontext.Encoder) error {
+	type fields Servers
+	return number.Encode(out, fields(s))
 }
 
-// MarshalJSON writes a missing value as null.
-func (s Servers) MarshalJSON() ([]byte, error) {
-	return json.Marshal(serversJSON{number.MS(s.CPU), s.Memory})
+// UnmarshalJSONFrom reads what MarshalJSONTo writes.
+func (s *Servers) UnmarshalJSONFrom(in *jsontext.Decoder) error {
+	type fields Servers
+	return number.Decode(in, (*fields)(s))
 }
 
-// UnmarshalJSON reads what MarshalJSON writes.
-func (s *Servers) UnmarshalJSON(b []byte) error {
-	var v serversJSON
-	err := json.Unmarshal(b, &v)
-	*s = Servers{CPU: float64(v.CPU), Memory: v.Memory}
-	return err
+// MarshalJSONTo writes missing values as null.
+func (p PerOp) MarshalJSONTo(out *jsontext.Encoder) error {
+	type fields PerOp
+	return number.Encode(out, fields(p))
 }
 
-// perOpJSON is the JSON form of [PerOp].
-type perOpJSON struct {
-	CPU      number.MS `json:"cpu_us"`
-	Messages number.MS `json:"messages"`
-	Bytes    number.MS `json:"bytes"`
-	Syncs    number.MS `json:"syncs"`
-}
-
-// MarshalJSON writes missing values as null.
-func (p PerOp) MarshalJSON() ([]byte, error) {
-	return json.Marshal(perOpJSON{number.MS(p.CPU), number.MS(p.Messages), number.MS(p.Bytes), number.MS(p.Syncs)})
-}
-
-// UnmarshalJSON reads what MarshalJSON writes.
-func (p *PerOp) UnmarshalJSON(b []byte) error {
-	var v perOpJSON
-	if err := json.Unmarshal(b, &v); err != nil {
-		return err
-	}
-	*p = PerOp{CPU: float64(v.CPU), Messages: float64(v.Messages), Bytes: float64(v.Bytes), Syncs: float64(v.Syncs)}
-	return nil
+// UnmarshalJSONFrom reads what MarshalJSONTo writes.
+func (p *PerOp) UnmarshalJSONFrom(in *jsontext.Decoder) error {
+	type fields PerOp
+	return number.Decode(in, (*fields)(p))
 }

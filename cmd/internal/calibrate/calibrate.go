@@ -184,7 +184,7 @@ func (c *Request) command() []string {
 // present prints the calibration report in the requested mode.
 func (c *Request) present(t console.Terminal, dir string, r *calibration.Report) error {
 	if c.JSON {
-		return console.WriteJSON(t.Out, r)
+		return results.EncodeJSON(t.Out, r)
 	}
 	if c.Quiet {
 		return nil

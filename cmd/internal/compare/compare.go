@@ -215,7 +215,7 @@ func printMarkdown(w io.Writer, result *compare.Comparison, judged []compare.Jud
 }
 
 func printJSON(w io.Writer, result *compare.Comparison, judged []compare.Judgement) error {
-	if err := console.WriteJSON(w, struct {
+	if err := results.EncodeJSON(w, struct {
 		*compare.Comparison
 		Conditions []compare.Judgement `json:"conditions"`
 	}{result, append([]compare.Judgement{}, judged...)}); err != nil {

@@ -3,7 +3,6 @@
 package console
 
 import (
-	"encoding/json"
 	"io"
 	"os"
 	"runtime"
@@ -89,13 +88,6 @@ func Width(w io.Writer) int {
 		return columns
 	}
 	return 100
-}
-
-// WriteJSON writes v as indented JSON.
-func WriteJSON(w io.Writer, v any) error {
-	e := json.NewEncoder(w)
-	e.SetIndent("", "  ")
-	return e.Encode(v)
 }
 
 // FormatSeconds formats a duration, rounded to milliseconds.

@@ -11,6 +11,7 @@ import (
 
 	"nines/cmd/internal/console"
 	"nines/internal/base/humanize"
+	"nines/results"
 )
 
 // A Status is the result of a check.
@@ -40,7 +41,7 @@ func Run(ctx context.Context, w io.Writer, asJSON bool) error {
 		return err
 	}
 	if asJSON {
-		return console.WriteJSON(w, struct {
+		return results.EncodeJSON(w, struct {
 			Checks []Check `json:"checks"`
 		}{checks})
 	}

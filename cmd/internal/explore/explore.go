@@ -101,7 +101,7 @@ func (s *session) report(ctx context.Context, t console.Terminal, failed error) 
 	s.addToJUnit()
 	var err error
 	if out := redact.FromContext(ctx).Writer(t.Out); s.JSON {
-		err = console.WriteJSON(out, s.record)
+		err = results.EncodeJSON(out, s.record)
 	} else if !s.Quiet {
 		s.summarize(out)
 	}

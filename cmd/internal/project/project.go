@@ -319,7 +319,7 @@ func (c *Request) present(t console.Terminal, all []*project.Projection) error {
 	switch {
 	case c.JSON:
 		project.Rank(all)
-		return console.WriteJSON(t.Out, all)
+		return results.EncodeJSON(t.Out, all)
 	case c.Quiet:
 		return nil
 	case c.Markdown:

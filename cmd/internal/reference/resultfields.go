@@ -168,7 +168,6 @@ type jsonField struct {
 }
 
 // jsonFields returns the fields that encoding/json writes, with embedded structs flattened.
-// Types with their own MarshalJSON write untagged fields in lower case.
 func jsonFields(t reflect.Type) (all []jsonField) {
 	for f := range t.Fields() {
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
@@ -176,7 +175,7 @@ func jsonFields(t reflect.Type) (all []jsonField) {
 		case f.Anonymous && name == "":
 			all = append(all, jsonFields(f.Type)...)
 		case f.IsExported() && name != "-":
-			all = append(all, jsonField{cmp.Or(name, strings.ToLower(f.Name)), f.Type, t})
+			all = append(all, jsonField{cmp.Or(name, f.Name), f.Type, t})
 		}
 	}
 	return all

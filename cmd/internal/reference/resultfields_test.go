@@ -33,8 +33,7 @@ func TestMissingDescriptionIsAnError(t *testing.T) {
 	}
 }
 
-// TestNamesMatchTheEncoder checks the documented field names against the JSON encoder's output. For
-// types with their own MarshalJSON, reflection can only guess the names.
+// TestNamesMatchTheEncoder checks the documented field names against the JSON encoder's output.
 func TestNamesMatchTheEncoder(t *testing.T) {
 	w := newFieldWriter(newPage("Test"))
 	for _, f := range slices.Concat(runFiles(), trialFiles(), commandFiles()) {

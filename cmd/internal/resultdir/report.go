@@ -20,7 +20,6 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/internal/base/humanize"
-	"nines/internal/base/longjson"
 	"nines/internal/base/shellword"
 	"nines/internal/measurement/machinekind"
 	"nines/results"
@@ -99,22 +98,17 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 	search := m.Search
 	if o.JSON {
 		if search != nil {
-			return console.WriteJSON(w, struct {
+			return results.EncodeJSON(w, struct {
 				Dir string `json:"dir"`
 				saturation.Report
 			}{run.Dir(), saturation.Of(all, *search)})
 		}
-		trials := slices.Clone(all) // the live report may be reading the originals
-		var timelines []*[]analysis.Bin
-		for i := range trials {
-			timelines = append(timelines, &trials[i].Timeline)
-		}
-		return longjson.Write(w, struct {
+		return results.EncodeJSON(w, struct {
 			Dir      string             `json:"dir"`
 			Systems  json.Marshaler     `json:"systems"`
 			Trials   []analysis.Summary `json:"trials"`
 			Warnings []string           `json:"warnings,omitempty"`
-		}{run.Dir(), report.SystemsJSON(all), trials, slices.Concat(Limitations(&m, all), m.Warnings())}, "timeline", 3, timelines...)
+		}{run.Dir(), report.SystemsJSON(all), all, slices.Concat(Limitations(&m, all), m.Warnings())})
 	}
 	if o.Quiet {
 		return nil

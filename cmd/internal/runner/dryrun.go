@@ -97,7 +97,7 @@ func faultsOf(p assembly.Trial) (lines []string) {
 func (d *DryRun) print(w io.Writer, o console.Mode) error {
 	switch {
 	case o.JSON:
-		return console.WriteJSON(w, d)
+		return results.EncodeJSON(w, d)
 	case o.Quiet:
 		return nil
 	}

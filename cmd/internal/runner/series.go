@@ -253,7 +253,7 @@ func (s *Series) present(o console.Mode, w io.Writer) error {
 	}
 	switch {
 	case o.JSON:
-		return console.WriteJSON(w, struct {
+		return results.EncodeJSON(w, struct {
 			Dir  string        `json:"dir"`
 			Runs []report.Part `json:"runs"`
 		}{s.Dir, s.Parts})
@@ -277,7 +277,7 @@ func (s *Series) presentClaims(o console.Mode, w io.Writer, r *claims.Report) er
 	}
 	switch {
 	case o.JSON:
-		return console.WriteJSON(w, r)
+		return results.EncodeJSON(w, r)
 	case o.Quiet:
 		return nil
 	}

@@ -196,7 +196,7 @@ func ReportEmptySlice(w io.Writer, o console.Mode, dir string, slice slicing.Sli
 		for _, name := range lists {
 			all[name] = []any{}
 		}
-		return console.WriteJSON(w, all)
+		return results.EncodeJSON(w, all)
 	case o.Quiet:
 		return nil
 	}

@@ -118,7 +118,7 @@ func reportFrom(ctx context.Context, t console.Terminal, o console.Mode, dir str
 }
 
 func writeJSON(w io.Writer, dir string, c *scorecard.Card) error {
-	return console.WriteJSON(w, struct {
+	return results.EncodeJSON(w, struct {
 		Dir string `json:"dir"`
 		*scorecard.Card
 	}{dir, c})
