@@ -5,6 +5,8 @@ import (
 	"math"
 	"strings"
 	"testing"
+
+	"nines/results"
 )
 
 func encoded(t testing.TB, s Summary) string {
@@ -40,5 +42,23 @@ func TestJSON(t *testing.T) {
 	}
 	if !math.IsNaN(back.SuccessRatio) || !math.IsNaN(back.PerOp.CPU) || !math.IsNaN(back.Episodes[0].LostOps) {
 		t.Errorf("no figure became one: %v %v %v", back.SuccessRatio, back.PerOp.CPU, back.Episodes[0].LostOps)
+	}
+}
+
+// longestWrite records the size of the largest write and of all together.
+type longestWrite struct{ longest, total int }
+
+func (w *longestWrite) Write(b []byte) (int, error) {
+	w.longest, w.total = max(w.longest, len(b)), w.total+len(b)
+	return len(b), nil
+}
+
+func TestLongTimelineIsNotHeldInMemory(t *testing.T) {
+	var w longestWrite
+	if err := results.EncodeJSON(&w, []Summary{{Throughput: math.NaN(), Timeline: make([]Bin, 20_000)}}); err != nil {
+		t.Fatal(err)
+	}
+	if w.longest > w.total/100 {
+		t.Errorf("%d of %d bytes were written at once", w.longest, w.total)
 	}
 }

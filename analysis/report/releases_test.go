@@ -33,6 +33,7 @@ var releasedRuns = map[string][]string{
 	"e8fe484f": {"maintenance", "shards", "search/broken-decision/durable/run", "scorecard/paxos/faults", "scorecard/paxos/half-load"},
 	"cb5e9d9f": {"transactions", "fault-table", "search/broken-decision/bank/run", "scorecard/2pc/faults"},
 	"a8b8f981": {"parts", "transactions", "request-log"},
+	"3258aaef": {"protocols"},
 }
 
 // corrected matches, for some runs, the fields that a release got wrong or measured less carefully.
