@@ -245,15 +245,15 @@ func (r *Run) mark(e Entry) error {
 // partBefore returns the name of the previous part of a trial: x-1 for x-1.2, and x-1.2 for x-1.3. It
 // returns "" for a first part.
 func partBefore(trial string) string {
-	dot := strings.LastIndexByte(trial, '.')
-	n, err := strconv.Atoi(trial[dot+1:])
+	first, part, _ := strings.CutLast(trial, ".")
+	n, err := strconv.Atoi(part)
 	switch {
-	case dot < 0 || err != nil || n < 2:
+	case err != nil || n < 2:
 		return ""
 	case n == 2:
-		return trial[:dot]
+		return first
 	}
-	return trial[:dot+1] + strconv.Itoa(n-1)
+	return first + "." + strconv.Itoa(n-1)
 }
 
 // update rereads the manifest, applies change and saves it. The processes of concurrent trials update it

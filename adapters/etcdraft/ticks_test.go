@@ -69,8 +69,7 @@ func (n slowRead) at(t *testing.T, r *node) {
 	if err := r.Submit(replica.Call{Op: bench.Op{Kind: bench.Read}, Done: n}); err != nil {
 		t.Error(err)
 	}
-	time.Sleep(time.Duration(n))
-	synctest.Wait()
+	synctest.Sleep(time.Duration(n))
 }
 
 // startWithPeers starts n1 among peers, on links that lose messages.
@@ -169,8 +168,7 @@ func TestElectionTimeoutRange(t *testing.T) {
 			synctest.Wait()
 			began, before := time.Now(), p.count(pb.MsgPreVote)
 			for p.count(pb.MsgPreVote) == before {
-				time.Sleep(250 * time.Microsecond)
-				synctest.Wait()
+				synctest.Sleep(250 * time.Microsecond)
 			}
 			took := time.Since(began)
 			least, most = min(least, took), max(most, took)

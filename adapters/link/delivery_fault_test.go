@@ -30,8 +30,7 @@ func TestDuplicate(t *testing.T) {
 			for i := range n {
 				c.at["a"].Send("b", i, 10)
 			}
-			time.Sleep(10 * ms)
-			synctest.Wait()
+			synctest.Sleep(10 * ms)
 			harm := heal()
 			if harm != (chaos.LinkHarm{Duplicated: harm.Duplicated}) || math.Abs(float64(harm.Duplicated)-n*p) > 5*math.Sqrt(n*p*(1-p)) {
 				t.Errorf("harm %+v, want about %.0f duplicated", harm, n*p)
@@ -74,8 +73,7 @@ func TestReorder(t *testing.T) {
 				c.at["a"].Send("b", i, 1)
 				time.Sleep(ms)
 			}
-			time.Sleep(time.Second)
-			synctest.Wait()
+			synctest.Sleep(time.Second)
 			harm := heal()
 			got := c.inbox["b"].got
 			overtaken, held := uint64(0), 0
@@ -134,8 +132,7 @@ func TestRate(t *testing.T) {
 		c.at["a"].Send("b", "later", 1000) // half of the backlog has been transmitted by now
 		time.Sleep(10 * time.Second)
 		c.at["a"].Send("b", "alone", 3_000_000)
-		time.Sleep(10 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(10 * time.Second)
 		want := []arrival{
 			{7 * ms, "a", 0}, {10 * ms, "a", 1}, {10 * ms, "a", 2}, {1000 * ms, "a", 3}, {1010 * ms, "a", 4},
 			{1011 * ms, "a", "later"},
@@ -173,8 +170,7 @@ func TestClog(t *testing.T) {
 		if harm := again(); harm != (chaos.LinkHarm{Delayed: 2}) {
 			t.Errorf("harm of the second %+v, want two delayed", harm)
 		}
-		time.Sleep(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 		if got, want := c.inbox["b"].got, []arrival{{45 * ms, "a", "before"}, {45 * ms, "a", "during"}, {50 * ms, "a", "late"}}; !slices.Equal(got, want) {
 			t.Errorf("b got %v, want %v", got, want)
 		}
@@ -219,8 +215,7 @@ func TestReset(t *testing.T) {
 			c.at["a"].Send("b", i, 1)
 			time.Sleep(ms)
 		}
-		time.Sleep(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 		var got []any
 		for _, a := range c.inbox["b"].got {
 			got = append(got, a.payload)
@@ -291,8 +286,7 @@ func TestNoSpuriousMessages(t *testing.T) {
 						heal(rapid.IntRange(0, n-1).Draw(t, "heal"))
 					}
 				case 2:
-					time.Sleep(time.Duration(rapid.IntRange(0, 15).Draw(t, "wait")) * ms)
-					synctest.Wait()
+					synctest.Sleep(time.Duration(rapid.IntRange(0, 15).Draw(t, "wait")) * ms)
 				default:
 					a.Send("b", sent, 1)
 					sent++
@@ -301,8 +295,7 @@ func TestNoSpuriousMessages(t *testing.T) {
 			for len(heals) > 0 {
 				heal(0)
 			}
-			time.Sleep(10 * time.Second)
-			synctest.Wait()
+			synctest.Sleep(10 * time.Second)
 			extra := 0
 			for i, k := range got {
 				if i >= sent {
@@ -344,8 +337,7 @@ func TestResetLosesWhatIsHeldBack(t *testing.T) {
 		if harm := c.injectFault(t, "a", "b", chaos.LinkFault{Reset: true})(); harm != (chaos.LinkHarm{Dropped: 3}) {
 			t.Errorf("harm %+v, want three dropped", harm)
 		}
-		time.Sleep(2 * time.Hour)
-		synctest.Wait()
+		synctest.Sleep(2 * time.Hour)
 		if got := c.inbox["b"].payloads(); got != nil {
 			t.Errorf("b got %v", got)
 		}

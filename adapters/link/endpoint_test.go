@@ -78,8 +78,7 @@ func TestDetachDropsInFlightMessages(t *testing.T) {
 		c.at["b"].Detach()
 		c.attach(t, "b")
 		c.at["a"].Send("b", "to the new b", 1) // does not queue behind the dropped messages
-		time.Sleep(10 * ms)
-		synctest.Wait()
+		synctest.Sleep(10 * ms)
 		if got, want := c.inbox["b"].payloads(), []any{"to the new b"}; !reflect.DeepEqual(got, want) {
 			t.Errorf("b got %v, want %v", got, want)
 		}
@@ -103,16 +102,14 @@ func TestHeldMessagesOutliveEndpoints(t *testing.T) {
 		c.at["a"].Send("b", "to nobody", 1)
 		c.at["a"].Detach()
 		c.attach(t, "b")
-		time.Sleep(20 * ms)
-		synctest.Wait()
+		synctest.Sleep(20 * ms)
 		if got := c.inbox["b"].payloads(); len(got) != 2 {
 			t.Errorf("the new b got %v, want both", got)
 		}
 		c.attach(t, "a")
 		c.at["a"].Send("b", "too late", 1)
 		c.at["b"].Detach()
-		time.Sleep(20 * ms)
-		synctest.Wait()
+		synctest.Sleep(20 * ms)
 		if n := len(c.inbox["b"].got); n != 2 {
 			t.Errorf("%d messages came, the last to nobody", n)
 		}
@@ -133,8 +130,7 @@ func TestFastPathResumes(t *testing.T) {
 			t.Error("a delayed message arrived at once")
 		}
 		heal()
-		time.Sleep(ms)
-		synctest.Wait()
+		synctest.Sleep(ms)
 		if !direct() {
 			t.Error("not direct after what was in flight has arrived")
 		}
@@ -150,8 +146,7 @@ func TestFastPathResumes(t *testing.T) {
 		c.at["a"].Send("b", 1, 1)
 		heal()
 		heal = c.injectFault(t, "a", "b", chaos.LinkFault{Cut: true})
-		time.Sleep(ms)
-		synctest.Wait()
+		synctest.Sleep(ms)
 		heal()
 		if !direct() {
 			t.Error("not direct after what was in flight was cut off")

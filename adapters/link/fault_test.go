@@ -78,8 +78,7 @@ func TestCutLosesWhatArrivesDuringIt(t *testing.T) {
 		if harm := heal(); harm.Dropped != 1 {
 			t.Errorf("the cut dropped %d, want 1", harm.Dropped)
 		}
-		time.Sleep(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 		if got, want := c.inbox["b"].payloads(), []any{time.Duration(0), 6 * ms}; !reflect.DeepEqual(got, want) {
 			t.Errorf("b got what was sent at %v, want %v", got, want)
 		}
@@ -92,8 +91,7 @@ func TestFaultsCombineAndHealIndependently(t *testing.T) {
 		send := func() time.Duration {
 			n, sent := len(c.inbox["b"].got), time.Since(c.inbox["b"].start)
 			c.at["a"].Send("b", 0, 1)
-			time.Sleep(time.Second)
-			synctest.Wait()
+			synctest.Sleep(time.Second)
 			if len(c.inbox["b"].got) == n {
 				return -1
 			}
@@ -171,8 +169,7 @@ func TestJitter(t *testing.T) {
 		for range n {
 			sent := time.Since(c.inbox["b"].start)
 			c.at["a"].Send("b", 0, 1)
-			time.Sleep(20 * ms)
-			synctest.Wait()
+			synctest.Sleep(20 * ms)
 			got := c.inbox["b"].got
 			d := got[len(got)-1].at - sent
 			lo, hi, sum = min(lo, d), max(hi, d), sum+d
@@ -224,15 +221,13 @@ func TestOrderIsKept(t *testing.T) {
 						heals = slices.Delete(heals, i, i+1)
 					}
 				case 2:
-					time.Sleep(time.Duration(rapid.IntRange(0, 15).Draw(t, "wait")) * ms)
-					synctest.Wait()
+					synctest.Sleep(time.Duration(rapid.IntRange(0, 15).Draw(t, "wait")) * ms)
 				default:
 					a.Send("b", sent, 1)
 					sent++
 				}
 			}
-			time.Sleep(time.Second * 2)
-			synctest.Wait()
+			synctest.Sleep(time.Second * 2)
 			for _, heal := range heals {
 				dropped += heal().Dropped
 			}

@@ -127,8 +127,7 @@ func TestDelayIsExactInVirtualTime(t *testing.T) {
 		c.at["b"].Send("a", "ba", 1)
 		c.at["a"].Send("c", "ac", 1) // this message is due before the ones sent earlier
 		c.at["c"].Send("a", "ca", 1)
-		time.Sleep(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 		want := map[string][]arrival{
 			"a": {{0, "c", "ca"}, {10 * ms, "b", "ba"}},
 			"b": {{5 * ms, "a", "ab"}},
@@ -193,8 +192,7 @@ func TestArrivalTimes(t *testing.T) {
 					heal()
 				}
 			}
-			time.Sleep(time.Second)
-			synctest.Wait()
+			synctest.Sleep(time.Second)
 			for i, n := range nodes {
 				for _, a := range boxes[i].got {
 					if a.at != want[a.payload.(string)] {
@@ -223,11 +221,9 @@ func TestOverflowIsDroppedAndCounted(t *testing.T) {
 		for i := range 5 {
 			c.at["a"].Send("b", i, 1)
 		}
-		time.Sleep(ms)
-		synctest.Wait()
+		synctest.Sleep(ms)
 		c.at["a"].Send("b", 5, 1)
-		time.Sleep(ms)
-		synctest.Wait()
+		synctest.Sleep(ms)
 		if got, want := c.inbox["b"].payloads(), []any{0, 1, 2, 5}; !reflect.DeepEqual(got, want) {
 			t.Errorf("b got %v, want %v", got, want)
 		}

@@ -125,8 +125,7 @@ func TestTCP(t *testing.T) {
 				profile := table(t, []time.Duration{0, 2 * ms}, []time.Duration{2 * ms, 0})
 				p := tcpPair{newCluster(t, Config{Nodes: []string{"a", "b"}, Profile: profile, TCP: true}), t}
 				c.do(p)
-				time.Sleep(time.Minute)
-				synctest.Wait()
+				synctest.Sleep(time.Minute)
 				var all []string
 				for _, a := range p.inbox["b"].got {
 					all = append(all, fmt.Sprint(a.payload, " at ", a.at))

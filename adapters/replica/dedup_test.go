@@ -117,8 +117,7 @@ func TestDuplicateMessages(t *testing.T) {
 					}
 					time.Sleep(timing.Heartbeat)
 				}
-				time.Sleep(10 * timing.Election)
-				synctest.Wait()
+				synctest.Sleep(10 * timing.Election)
 				if n := len(w.nodes["n2"].accepted()); n != 20 {
 					t.Errorf("the leader took %d calls of 20", n)
 				}
@@ -145,8 +144,7 @@ func TestDuplicateOfRejectedRequestHasNoEffect(t *testing.T) {
 			t.Errorf("the client got %v, want a rejection", err)
 		}
 		n2.lead()
-		time.Sleep(10 * timing.Election)
-		synctest.Wait()
+		synctest.Sleep(10 * timing.Election)
 		if calls := n2.accepted(); len(calls) != 0 {
 			t.Errorf("it took effect: %+v", calls)
 		}

@@ -223,8 +223,7 @@ func TestHeldCallsProbeTheLeader(t *testing.T) {
 			t.Errorf("%d requests, %d calls wait; want %d and %d", got, n1.pending(), sessions+ticks*probeCalls, sessions)
 		}
 		n2.set(func(f *fake) { f.leads = true }) // n2 becomes leader without notifying n1
-		time.Sleep(timing.Heartbeat)
-		synctest.Wait()
+		synctest.Sleep(timing.Heartbeat)
 		if len(done) != sessions {
 			t.Errorf("%d of %d are answered a heartbeat after there is a leader", len(done), sessions)
 		}

@@ -39,7 +39,7 @@ func TestCrashBetweenSnapshotAndLog(t *testing.T) {
 			}
 			l := open()
 			entries := []raftpb.Entry{{Index: 1, Term: 1}, {Index: 2, Term: 1}, {Index: 3, Term: 1}}
-			must(t, l.write(raftpb.Update{State: raftpb.State{Term: 1, Vote: 3}, EntriesToSave: entries}))
+			must(t, l.write(raftpb.Update{Term: 1, Vote: 3, EntriesToSave: entries}))
 			s := c.snapshot
 			s.Filepath = "/snapshot"
 			file, err := l.files.Create(s.Filepath)

@@ -133,8 +133,8 @@ func (s *State) keepNotStarted(dir string, parts []SliceResult) error {
 			continue
 		}
 		s.NotRun = part.State.NotRun
-		at := strings.LastIndex(s.NotRun, seeDir)
-		if at < 0 {
+		why, _, hasDir := strings.CutLast(s.NotRun, seeDir)
+		if !hasDir {
 			return nil
 		}
 		to := filepath.Join(dir, notStartedDir)
@@ -142,7 +142,7 @@ func (s *State) keepNotStarted(dir string, parts []SliceResult) error {
 		if errors.Is(err, fs.ErrNotExist) { // the trial had no files
 			return nil
 		}
-		s.NotRun = s.NotRun[:at] + seeDir + to + ")"
+		s.NotRun = why + seeDir + to + ")"
 		return err
 	}
 	return nil

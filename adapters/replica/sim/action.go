@@ -40,8 +40,8 @@ func describe(body any) string {
 		return s.String()
 	}
 	name := fmt.Sprintf("%T", body)
-	if i := strings.LastIndexByte(name, '.'); i >= 0 {
-		name = name[i+1:]
+	if _, unqualified, ok := strings.CutLast(name, "."); ok {
+		name = unqualified
 	}
 	return name + strings.TrimPrefix(fmt.Sprintf("%+v", body), "&")
 }

@@ -48,8 +48,7 @@ func TestAlarms(t *testing.T) {
 			}}
 			return m, nil
 		}, step.Tick(tick)), nil)
-		time.Sleep(time.Second)
-		synctest.Wait()
+		synctest.Sleep(time.Second)
 		if fired < 80 || fired > 82 || m.steps > fired+200+10 { // besides its alarms, the machine is stepped by 200 polls
 			t.Errorf("%d alarms in %d steps", fired, m.steps)
 		}

@@ -16,9 +16,9 @@ func Valid(s string) bool {
 
 // WithoutProcs rewrites a dash and a number at the end of a benchmark's name, which benchstat would read as GOMAXPROCS.
 func WithoutProcs(name string) string {
-	i := strings.LastIndexByte(name, '-')
-	if _, err := strconv.ParseUint(name[i+1:], 10, 64); i < 0 || err != nil {
+	stem, procs, _ := strings.CutLast(name, "-")
+	if _, err := strconv.ParseUint(procs, 10, 64); err != nil {
 		return name
 	}
-	return name[:i] + "_" + name[i+1:]
+	return stem + "_" + procs
 }

@@ -25,8 +25,7 @@ func TestPassingTimeIsProgress(t *testing.T) {
 			after time.Duration
 			beats uint64
 		}{{time.Minute, 60}, {time.Hour, 3600}, {time.Hour, 3600}} {
-			time.Sleep(want.after)
-			synctest.Wait()
+			synctest.Sleep(want.after)
 			if got := c.beats.Load(); got != want.beats {
 				t.Errorf("%v later: %d beats, want %d", want.after, got, want.beats)
 			}

@@ -240,8 +240,7 @@ func TestANodeThatHangsDelaysOneRequest(t *testing.T) {
 		probe := func(count int) {
 			for range count {
 				go send(ctx, c, bench.Op{Key: keyOf(0)})
-				time.Sleep(5 * time.Millisecond)
-				synctest.Wait()
+				synctest.Sleep(5 * time.Millisecond)
 			}
 		}
 		if probe(30); len(f.got["n1"]) != 1 {

@@ -96,9 +96,9 @@ func gatlingRequest(fields [][]byte) (name []byte, r request, ok bool) {
 func (l *Log) addGatling(line int, name []byte, r request, recent *hops) error {
 	const marker = " Redirect "
 	step := 0
-	if at := bytes.LastIndex(name, []byte(marker)); at >= 0 && table.Digits(name[at+len(marker):]) {
-		step, _ = strconv.Atoi(string(name[at+len(marker):])) // an overflow matches no hop
-		name = name[:at]
+	if request, number, ok := bytes.CutLast(name, []byte(marker)); ok && table.Digits(number) {
+		step, _ = strconv.Atoi(string(number)) // an overflow matches no hop
+		name = request
 	}
 	r.label = l.labels.of(nil, name)
 	context := func(step int) string { return string(name) + marker + strconv.Itoa(step) }

@@ -83,10 +83,8 @@ func parseMapping(text string) (m mapping, err error) {
 }
 
 func parseColumn(role int, text string) (c column) {
-	name, suffix := text, ""
-	if at := strings.LastIndexByte(text, ':'); at >= 0 {
-		name, suffix = text[:at], strings.TrimSpace(text[at+1:])
-	}
+	name, suffix, _ := strings.CutLast(text, ":")
+	suffix = strings.TrimSpace(suffix)
 	switch {
 	case role == roleOK:
 		c.success = suffix
@@ -96,8 +94,8 @@ func parseColumn(role int, text string) (c column) {
 		name = text
 	}
 	c.name = table.NormalizeName(name)
-	if at := strings.LastIndexByte(c.name, '_'); at >= 0 && c.unit == 0 {
-		c.unit = table.Unit(c.name[at+1:])
+	if _, unit, ok := strings.CutLast(c.name, "_"); ok && c.unit == 0 {
+		c.unit = table.Unit(unit)
 	}
 	return c
 }

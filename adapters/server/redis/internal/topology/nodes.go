@@ -161,12 +161,12 @@ func (n *Node) parseAddress(text string) error {
 }
 
 func splitAddress(address string) (host, port string, ok bool) {
-	i := strings.LastIndexByte(address, ':')
-	if i < 0 {
+	host, port, ok = strings.CutLast(address, ":")
+	if !ok {
 		return "", "", false
 	}
-	_, err := strconv.ParseUint(address[i+1:], 10, 16)
-	return strings.Trim(address[:i], "[]"), address[i+1:], err == nil
+	_, err := strconv.ParseUint(port, 10, 16)
+	return strings.Trim(host, "[]"), port, err == nil
 }
 
 func parseRange(text string) (Range, error) {
