@@ -74,7 +74,7 @@ func TestMissingPrivateFieldIsAnError(t *testing.T) {
 		library any
 		missing string
 	}{
-		{library[leader[int32, replications]]{leader[int32, replications]{1, replications{"n1": {nil}}}}, ""},
+		{library[leader[int32, replications]]{leader[int32, replications]{1, replications{"n1": {triggerDeferErrorCh: nil}}}}, ""},
 		{struct{}{}, leaderField},
 		{library[*leader[int32, replications]]{}, leaderField},
 		{library[leader[bool, replications]]{}, activeField},

@@ -35,9 +35,7 @@ func scanKeys(ctx context.Context, c *goredis.Client, prefix string) (keys []str
 	const scanBatch = 1000 // keys examined per SCAN, which blocks other clients
 	literal := strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`).Replace(prefix)
 	scan := c.Scan(ctx, 0, literal+"*", scanBatch).Iterator()
-	for scan.Next(ctx) {
-		keys = append(keys, scan.Val())
-	}
+	keys = slices.Collect(scan.Vals(ctx))
 	return keys, scan.Err()
 }
 
