@@ -71,7 +71,7 @@ func withPodFaults(s System) System {
 	s.Settings = append(slices.Clip(s.Settings),
 		Setting{Name: selector, Default: "", About: "Kubernetes: the label selector of an existing cluster's pods, such as app=db. --selector sets it"},
 		Setting{Name: leaderLabel, Default: "", About: "Kubernetes: the label that only the leader's pod has, for a selector with endpoints. --leader-label sets it"},
-		Setting{Name: ignoreBudget, Default: "", About: "Kubernetes: the name of a PodDisruptionBudget that deleting the selected pods may violate. --ignore-budget sets it"})
+		Setting{Name: ignoreBudget, Default: "", About: "Kubernetes: the name of a PodDisruptionBudget that deleting the selected pods may violate, or all. --ignore-budget sets it"})
 	s.Asked = append(slices.Clip(s.Asked), selector, leaderLabel, ignoreBudget)
 	prepare := s.Prepare
 	s.Prepare = func(set map[string]string) (Prepared, error) {

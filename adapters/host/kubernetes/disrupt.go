@@ -20,25 +20,44 @@ type notYet struct{ error }
 func (e notYet) Unwrap() error { return e.error }
 func (notYet) Postpone() bool  { return true }
 
-// A disrupter deletes and evicts pods within their disruption budgets.
+// A disrupter deletes and evicts pods within their disruption budgets, and without destroying a user's data.
 type disrupter struct {
 	*Cluster
-	ignore string // the name of a budget that deletions may violate
-	// lenient skips the disruption budgets if the user may not list them. The API server still checks
-	// evictions.
-	lenient bool
+	theirs *Theirs // nil if nines created the pods
 }
 
-// admit returns an error unless the disruption budgets allow the loss of all these pods at once.
+// AllBudgets as [Theirs.IgnoreBudget] stands for every budget, including those that the user may not list.
+const AllBudgets = "all"
+
+// withoutBudgets is the remedy for a user who may not list the disruption budgets.
+const withoutBudgets = "to remove pods regardless of their budgets, add --ignore-budget " + AllBudgets
+
+// ignores reports whether deletions may violate a budget.
+func (d disrupter) ignores(budget string) bool {
+	return d.theirs != nil && (d.theirs.IgnoreBudget == budget || d.theirs.IgnoreBudget == AllBudgets)
+}
+
+// admit returns an error unless all these pods may be replaced at once.
 func (d disrupter) admit(ctx context.Context, how chaos.Replacement, pods []*api.Pod) error {
+	if d.theirs != nil {
+		if err := d.guardData(pods, (*api.Pod).LossOnReplacement); err != nil {
+			return err
+		}
+	}
+	if how == chaos.RolledBy { // the StatefulSet replaces one pod at a time, and budgets do not apply to it
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	budgets, err := d.api.Budgets(ctx)
-	if d.lenient && api.HasStatus(err, http.StatusForbidden, http.StatusNotFound) {
-		return nil
+	if api.HasStatus(err, http.StatusForbidden, http.StatusNotFound) {
+		if d.theirs == nil || d.ignores(AllBudgets) { // the API server still checks evictions
+			return nil
+		}
+		return fmt.Errorf("cannot check the disruption budgets: %w: grant the RBAC permission list poddisruptionbudgets.policy; %s", err, withoutBudgets)
 	}
 	budgets = slices.DeleteFunc(budgets, func(b *api.Budget) bool {
-		return b.Metadata.Name == d.ignore && !evicts(how) || readyIn(b, pods) == 0
+		return d.ignores(b.Metadata.Name) && !evicts(how) || readyIn(b, pods) == 0
 	})
 	var all []*api.Pod
 	if err == nil && len(budgets) > 0 {

@@ -54,11 +54,9 @@ func (c *Cluster) Visit(w host.World, workload Workload) (*Guest, error) {
 	}
 	s := c.newSite(w, workload)
 	s.match, s.set, s.persistent = workload.serverLabels(s.name), pods[0].Controller().Name, true
-	s.disrupter.ignore = workload.Theirs.IgnoreBudget
 	s.port = cmp.Or(workload.Theirs.Port, clientPort(pods[0]), workload.Port)
 	domain := cmp.Or(workload.Theirs.Domain, clusterDomain())
 	for i, p := range pods {
-		s.persistent = s.persistent && p.HasPersistentVolume()
 		s.addNode(w.Nodes[i], p.Metadata.Name, "")
 		at := &s.places[i].Client
 		if p.Spec.Subdomain != "" { // use the pod's DNS name, which is the name in its certificate
@@ -112,10 +110,7 @@ func (g *Guest) Excuse(lacks chaos.Caps) error {
 			return fmt.Errorf("the server is PID 1 in pod %s and cannot be paused from inside the pod: set shareProcessNamespace: true", g.pods[node])
 		}
 	}
-	if lacks&chaos.CanReplace != 0 && !g.persistent {
-		return errors.New("a replaced pod would lose its data: not all pods have a PersistentVolumeClaim")
-	}
-	return g.Site.Excuse(lacks &^ chaos.CanReplace)
+	return g.Site.Excuse(lacks)
 }
 
 // Refuses implements [chaos.Refuser].
@@ -143,6 +138,13 @@ func (g *Guest) Stop(ctx context.Context, node string) error { return g.signal(c
 
 // signal sends a signal to the server and waits for it to exit. The shell's container may exit with it.
 func (g *Guest) signal(ctx context.Context, node, signal string) error {
+	pods, err := g.currentPods([]string{node})
+	if err == nil {
+		err = g.disrupter.guardData(pods, (*api.Pod).LossOnRestart)
+	}
+	if err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(ctx, gracePeriod)
 	defer cancel()
 	p, err := g.start(ctx, node, "echo found; kill -"+signal+" $s; while kill -0 $s 2>/dev/null; do sleep 0.1; done")

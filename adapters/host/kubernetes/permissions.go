@@ -14,6 +14,7 @@ import (
 // nothing if the server offers no access reviews.
 func (c *Cluster) CheckPermissions(ctx context.Context, rules []kube.Rule) error {
 	var missing []string
+	remedy := "nines k8s job prints a Role that has them"
 	for _, r := range rules {
 		if r.Optional {
 			continue
@@ -31,11 +32,13 @@ func (c *Cluster) CheckPermissions(ctx context.Context, rules []kube.Rule) error
 		}
 		if lacks.Verbs != nil {
 			missing = append(missing, lacks.String())
+			if r.Resource == "poddisruptionbudgets" {
+				remedy += "; " + withoutBudgets
+			}
 		}
 	}
 	if missing == nil {
 		return nil
 	}
-	return fmt.Errorf("kubernetes, namespace %s: the run needs RBAC permissions that you lack: %s; nines k8s job prints a Role that has them",
-		c.api.Namespace, strings.Join(missing, "; "))
+	return fmt.Errorf("kubernetes, namespace %s: the run needs RBAC permissions that you lack: %s; %s", c.api.Namespace, strings.Join(missing, "; "), remedy)
 }

@@ -15,7 +15,7 @@ import (
 // Replace implements [chaos.Replacer].
 func (s *Site) Replace(ctx context.Context, how chaos.Replacement, nodes []string) (func(context.Context) (string, error), error) {
 	old, err := s.currentPods(nodes)
-	if err == nil && how != chaos.RolledBy {
+	if err == nil {
 		err = s.disrupter.admit(ctx, how, old)
 	}
 	if err != nil {

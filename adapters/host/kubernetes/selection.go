@@ -18,7 +18,6 @@ import (
 // They are listed again for each fault. nines never connects to them, and creates no object for them.
 type Selection struct {
 	disrupter
-	theirs  *Theirs
 	first   []*api.Pod   // the pods at the start
 	pending atomic.Int32 // the number of pod replacements in progress
 }
@@ -26,7 +25,7 @@ type Selection struct {
 // Select returns the pods that t selects, and modifies nothing. It fails unless all are ready and have
 // an owner. If t names a leader label, exactly one pod must have it.
 func (c *Cluster) Select(ctx context.Context, t *Theirs) (*Selection, error) {
-	s := &Selection{Cluster: c, ignore: t.IgnoreBudget, theirs: t}
+	s := &Selection{Cluster: c, theirs: t}
 	var err error
 	if s.first, err = c.members(ctx, t); err == nil && len(s.first) == 0 {
 		err = c.noPodsError(ctx, t)
@@ -40,11 +39,11 @@ func (c *Cluster) Select(ctx context.Context, t *Theirs) (*Selection, error) {
 	return s, nil
 }
 
-// Describe returns the names of the pods at the start, of their leader, and of those that have no
-// PersistentVolumeClaim.
+// Describe returns the names of the pods at the start, of their leader, and of those whose data would not
+// survive their replacement.
 func (s *Selection) Describe() (pods []string, leader string, withoutVolume []string) {
 	leader, _ = s.leaderOf(s.first) // Select has already checked the leader label
-	return namesOf(s.first), leader, namesOf(slices.DeleteFunc(slices.Clone(s.first), (*api.Pod).HasPersistentVolume))
+	return namesOf(s.first), leader, namesOf(slices.DeleteFunc(slices.Clone(s.first), func(p *api.Pod) bool { return p.LossOnReplacement() == "" }))
 }
 
 func checkOwners(pods []*api.Pod) error {

@@ -23,7 +23,7 @@ type Theirs struct {
 	Abort string
 
 	Leader       map[string]string // the labels that only the leader's pod has; see [Selection]
-	IgnoreBudget string            // the name of a PodDisruptionBudget that deletions may violate
+	IgnoreBudget string            // the name of a PodDisruptionBudget that deletions may violate, or [AllBudgets]
 	Port         int               // the client port; 0 for the container port named client, or else that of the workload
 	Domain       string            // the cluster's DNS domain; "" for that of the pod in which nines runs, or cluster.local
 }

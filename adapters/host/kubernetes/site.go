@@ -29,12 +29,16 @@ import (
 type Access = api.Access
 
 // A Cluster is a client for one namespace of a Kubernetes cluster.
-type Cluster struct{ api *api.Client }
+type Cluster struct {
+	api *api.Client
+	// AcceptDataLoss allows faults that destroy the data of existing pods.
+	AcceptDataLoss bool
+}
 
 // Connect reads the kubeconfig and sends no request. get looks up environment variables.
 func Connect(a Access, get func(name string) string) (*Cluster, error) {
 	c, err := a.Connect(get)
-	return &Cluster{c}, err
+	return &Cluster{api: c}, err
 }
 
 // Check validates a workload with a server-side dry run. It creates nothing.
@@ -91,7 +95,7 @@ type Site struct {
 	load         int               // the number of pods for load agents
 	usedLoadPods int               // not locked: Hire is not called concurrently
 	packed       map[string][]byte // compressed binaries by local path
-	persistent   bool              // a pod's data survives its replacement
+	persistent   bool              // false for pods that nines created without a persistent volume
 	mesh         []string          // the Chaos Mesh kinds that are available
 	owner        []api.Object      // the ownerReferences that name the Job
 	security     api.Object        // the security context of the pods that nines creates
@@ -134,7 +138,7 @@ func (c *Cluster) Open(w host.World, workload Workload) (*Site, error) {
 // newSite returns a site without nodes.
 func (c *Cluster) newSite(w host.World, workload Workload) *Site {
 	return &Site{
-		disrupter: disrupter{Cluster: c, lenient: true},
+		disrupter: disrupter{c, workload.Theirs},
 		api:       c.api, name: "nines-" + strings.ToLower(rand.Text()[:8]), port: workload.Port, tools: workload.Tools, load: workload.Load,
 		pods: make(map[string]string), packed: make(map[string][]byte), seen: make(map[string]*api.Pod), runningSince: make(map[string]time.Time), changed: make(chan struct{}),
 		log: func(node, message string) {

@@ -90,11 +90,13 @@ func (k KubeFlags) CheckUsed(s *scenario.Scenario) error {
 type Safeguards struct {
 	DryRun bool `group:"Safety:" help:"Print the target, the trials, the faults and everything that would be started or modified. Change nothing."`
 	Yes    bool `short:"y" group:"Safety:" help:"Skip the confirmation before injecting faults into existing pods. nines prompts only on a terminal."`
+
+	AcceptDataLoss bool `group:"Safety:" help:"Allow faults that destroy the data of existing pods, such as deleting a pod that has no PersistentVolumeClaim. --resume needs it again."`
 }
 
 // Options collects the flags shared by all commands that run trials.
 func (s Safeguards) Options(out string, k KubeFlags, m MetricsFlags, o Output) runner.Options {
-	return runner.Options{Out: out, Metrics: m.Metrics, Kubernetes: runner.KubeSelection(k), DryRun: s.DryRun, Yes: s.Yes, Output: o.Mode()}
+	return runner.Options{Out: out, Metrics: m.Metrics, Kubernetes: runner.KubeSelection(k), DryRun: s.DryRun, Yes: s.Yes, AcceptDataLoss: s.AcceptDataLoss, Output: o.Mode()}
 }
 
 // Output selects how a command prints its results.

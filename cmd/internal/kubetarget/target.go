@@ -14,6 +14,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"k8s.io/client-go/rest"
@@ -26,6 +27,9 @@ import (
 
 // A Target is a pinned cluster and namespace. It must be closed.
 type Target struct {
+	// AcceptDataLoss is the user's consent to faults that destroy the data of the target's pods.
+	AcceptDataLoss bool
+
 	record     results.KubernetesTarget
 	identified bool // record.NamespaceUID is final
 	dir        string
@@ -43,6 +47,7 @@ const (
 // Environment variables through which a trial learns its target.
 const (
 	configVar    = "NINES_PINNED_KUBECONFIG"
+	dataLossVar  = "NINES_PINNED_ACCEPT_DATA_LOSS"
 	ContextVar   = "NINES_CONTEXT"
 	NamespaceVar = "NINES_NAMESPACE"
 )
@@ -143,6 +148,15 @@ func (t *Target) Selection() kube.Selection {
 	return kube.Selection{File: filepath.Join(t.dir, configFile), Context: t.context, Namespace: t.record.Namespace}
 }
 
+// Pinned is what a trial needs to know of a [Target].
+type Pinned struct {
+	kube.Selection
+	AcceptDataLoss bool
+}
+
+// Pinned returns what [Inherited] returns in the target's trials.
+func (t *Target) Pinned() Pinned { return Pinned{t.Selection(), t.AcceptDataLoss} }
+
 // Env returns the variables that direct a trial, and kubectl in its commands, to the target. The user's
 // files follow the private one, so a command can still name another context explicitly.
 func (t *Target) Env() ([]string, error) {
@@ -153,13 +167,14 @@ func (t *Target) Env() ([]string, error) {
 	return []string{
 		clientcmd.RecommendedConfigPathEnvVar + "=" + pathList(append([]string{s.File}, t.record.Kubeconfig...)...),
 		configVar + "=" + s.File, ContextVar + "=" + s.Context, NamespaceVar + "=" + s.Namespace,
+		dataLossVar + "=" + strconv.FormatBool(t.AcceptDataLoss),
 	}, nil
 }
 
-// Inherited returns the parent's [Target.Selection] in a process that was started with [Target.Env]. In
+// Inherited returns the parent's [Target.Pinned] in a process that was started with [Target.Env]. In
 // any other process, the result's File is empty.
-func Inherited(getenv func(string) string) kube.Selection {
-	return kube.Selection{File: getenv(configVar), Context: getenv(ContextVar), Namespace: getenv(NamespaceVar)}
+func Inherited(getenv func(string) string) Pinned {
+	return Pinned{kube.Selection{File: getenv(configVar), Context: getenv(ContextVar), Namespace: getenv(NamespaceVar)}, getenv(dataLossVar) == "true"}
 }
 
 // RemoveIfOrphaned removes the inherited kubeconfig if the process that pinned it was killed.

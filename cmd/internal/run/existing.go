@@ -84,7 +84,7 @@ type PodFlags struct {
 	cmdline.KubeFlags
 	Selector     string `placeholder:"LABEL" group:"Existing cluster:" help:"Label selector for the existing pods that get the scenario's faults, such as app=db. Requests go to --endpoints or, for etcd, to the pods themselves. They get no load unless you request it."`
 	LeaderLabel  string `placeholder:"LABEL" group:"Existing cluster:" help:"With --selector and --endpoints: the label that only the leader's pod has, such as role=master. It is read before each fault."`
-	IgnoreBudget string `placeholder:"NAME" group:"Existing cluster:" help:"With --selector: a PodDisruptionBudget that delete-pod and force-delete-pod may violate. By default they respect all budgets."`
+	IgnoreBudget string `placeholder:"NAME" group:"Existing cluster:" help:"With --selector: a PodDisruptionBudget that delete-pod and force-delete-pod may violate, or all for every budget, even if you may not list them. By default they respect all budgets."`
 }
 
 // changes returns the scenario overrides for the flags that select pods. With endpoints, which a leader label

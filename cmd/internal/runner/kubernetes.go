@@ -123,6 +123,6 @@ func pointAtCluster(ctx context.Context, c *trialproc.Child, target *kubetarget.
 	case err != nil:
 		return exit.BadInput(err)
 	}
-	c.Cluster = target.Selection()
+	c.Cluster = target.Pinned()
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"nines/adapters"
-	"nines/chaos"
+	"nines/adapters/host/kubernetes"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
 	"nines/cmd/internal/trialproc"
@@ -21,7 +21,7 @@ type podGroup struct {
 	Pods     []string `json:"pods"`
 	Faults   []string `json:"faults,omitempty"`
 	Leader   string   `json:"leader,omitempty"` // the pod that has the leader label now
-	// WithoutVolume are the pods that a fault may replace although they have no PersistentVolumeClaim.
+	// WithoutVolume are the pods whose data a fault may destroy, which --accept-data-loss has allowed.
 	WithoutVolume []string `json:"without_volume,omitempty"`
 }
 
@@ -29,6 +29,7 @@ type podGroups []podGroup
 
 // existingPods lists the pods that the runs would use and did not create. It only reads.
 func existingPods(ctx context.Context, target *kubetarget.Target, runs []Pending) (groups podGroups, err error) {
+	checked := make(map[string]bool)
 	for _, r := range runs {
 		for _, p := range r.Trials {
 			if !assembly.SelectsPods(p) && (assembly.HostFor(p).Name != assembly.Kubernetes || !adapters.Lodged(p.System.Settings)) {
@@ -36,7 +37,8 @@ func existingPods(ctx context.Context, target *kubetarget.Target, runs []Pending
 			}
 			selector := p.System.Settings["selector"]
 			i := slices.IndexFunc(groups, func(g podGroup) bool { return g.Selector == selector })
-			if i < 0 || assembly.SelectsPods(p) && p.Repeat == 1 { // check every matrix cell once, because their faults differ
+			if cell := fmt.Sprint(p.Scenario.Nodes, p.System.Settings, p.Faults()); !checked[cell] { // check every matrix cell once, because their faults differ
+				checked[cell] = true
 				g, err := selectedPods(ctx, target, p)
 				if err != nil {
 					return nil, exit.BadInput(err)
@@ -44,6 +46,7 @@ func existingPods(ctx context.Context, target *kubetarget.Target, runs []Pending
 				if i < 0 {
 					i, groups = len(groups), append(groups, g)
 				}
+				groups[i].WithoutVolume = slices.Compact(slices.Sorted(slices.Values(append(groups[i].WithoutVolume, g.WithoutVolume...))))
 			}
 			for _, f := range p.Faults() {
 				if !slices.Contains(groups[i].Faults, f.String()) {
@@ -55,41 +58,46 @@ func existingPods(ctx context.Context, target *kubetarget.Target, runs []Pending
 	return groups, nil
 }
 
-// selectedPods returns the existing pods of a trial, without faults.
+// selectedPods returns the existing pods of a trial, without faults. It fails if a fault would destroy their data.
 func selectedPods(ctx context.Context, target *kubetarget.Target, p assembly.Trial) (g podGroup, err error) {
 	g.Selector = p.System.Settings["selector"]
-	if !assembly.SelectsPods(p) {
-		g.Pods, err = nodePods(ctx, target, p)
-		return g, err
-	}
-	pods, err := trialproc.SelectPods(ctx, target.Selection(), p)
+	on, err := trialproc.ConnectKubernetes(target.Pinned())
 	if err != nil {
 		return g, err
 	}
-	g.Pods, g.Leader, g.WithoutVolume = pods.Describe()
-	if !slices.ContainsFunc(p.Faults(), func(f chaos.Fault) bool { return f.Needs()&chaos.CanReplace != 0 }) {
-		g.WithoutVolume = nil
+	theirs, nodes, err := selectorOf(p)
+	if err != nil {
+		return g, err
 	}
+	within, cancel := trialproc.WithAPITimeout(ctx)
+	defer cancel()
+	if g.WithoutVolume, err = on.CheckDataLoss(within, theirs, p.Faults()); err != nil {
+		return g, err
+	}
+	if !assembly.SelectsPods(p) {
+		g.Pods, err = on.Selected(within, nodes, theirs)
+		return g, err
+	}
+	pods, err := trialproc.SelectPods(ctx, target.Pinned(), p)
+	if err != nil {
+		return g, err
+	}
+	g.Pods, g.Leader, _ = pods.Describe()
 	return g, target.ExpectPods(g.Selector, len(g.Pods))
 }
 
-// nodePods returns the existing pods that become the nodes of a trial.
-func nodePods(ctx context.Context, target *kubetarget.Target, p assembly.Trial) ([]string, error) {
+// selectorOf describes the existing pods of a trial, and returns their number if they become its nodes.
+func selectorOf(p assembly.Trial) (theirs *kubernetes.Theirs, nodes int, err error) {
+	if assembly.SelectsPods(p) {
+		theirs, err = adapters.ExistingPods(p.System.Settings)
+		return theirs, 0, err
+	}
 	x, err := assembly.Specify(p)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	what, err := x.Pods()
-	if err != nil {
-		return nil, err
-	}
-	on, err := trialproc.ConnectKubernetes(target.Selection())
-	if err != nil {
-		return nil, err
-	}
-	ctx, cancel := trialproc.WithAPITimeout(ctx)
-	defer cancel()
-	return on.Selected(ctx, len(x.Nodes), what.Theirs)
+	return what.Theirs, len(x.Nodes), err
 }
 
 // checkPermissions returns an error that lists the RBAC permissions that the runs need and the user lacks.
@@ -102,7 +110,7 @@ func checkPermissions(ctx context.Context, target *kubetarget.Target, runs []Pen
 	if len(rules) == 0 {
 		return nil
 	}
-	on, err := trialproc.ConnectKubernetes(target.Selection())
+	on, err := trialproc.ConnectKubernetes(target.Pinned())
 	if err == nil {
 		ctx, cancel := trialproc.WithAPITimeout(ctx)
 		defer cancel()
@@ -131,7 +139,7 @@ func (groups podGroups) print(w io.Writer) {
 		}
 		fmt.Fprintf(w, "Existing pods with %s: %s\nFaults for these pods: %s\n", g.Selector, strings.Join(pods, ", "), faults)
 		if len(g.WithoutVolume) > 0 {
-			fmt.Fprintf(w, "Warning: these pods have no PersistentVolumeClaim, and lose their local data when they are replaced: %s\n", strings.Join(g.WithoutVolume, ", "))
+			fmt.Fprintf(w, "With --accept-data-loss, the faults may destroy the data of these pods: %s\n", strings.Join(g.WithoutVolume, ", "))
 		}
 	}
 }

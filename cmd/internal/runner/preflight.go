@@ -62,6 +62,10 @@ type Options struct {
 	Output     console.Mode
 	Slice      slicing.Slice // makes [Run] do one slice of its plans, by [Split]
 
+	// AcceptDataLoss allows faults that destroy the data of existing pods. It is no field of the scenario, so that
+	// neither a file nor an earlier run can give that consent.
+	AcceptDataLoss bool
+
 	split drySplit // for the dry run
 }
 
@@ -85,6 +89,9 @@ func (f Options) Preflight(ctx context.Context, t console.Terminal, runs []Pendi
 		}
 	}
 	target, err := f.Kubernetes.pin(ctx, t, runs)
+	if target != nil {
+		target.AcceptDataLoss = f.AcceptDataLoss
+	}
 	if err == nil {
 		err = f.review(ctx, t, target, runs)
 	}

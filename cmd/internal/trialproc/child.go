@@ -18,9 +18,9 @@ import (
 	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/kubetarget"
 	"nines/internal/base/environ"
 	"nines/internal/base/redact"
-	"nines/internal/kube"
 )
 
 // GracePeriod is how long a child may take to stop before it abandons its trial. It is killed after
@@ -54,8 +54,8 @@ type Child struct {
 
 	// ownCluster hides the variables that would redirect client libraries.
 	ownCluster bool
-	Env        []string       // added to the environment
-	Cluster    kube.Selection // the pinned Kubernetes cluster, if the trial uses one
+	Env        []string          // added to the environment
+	Cluster    kubetarget.Pinned // the pinned Kubernetes cluster, if the trial uses one
 
 	secrets *redact.Secrets // masked in all output of the child
 

@@ -13,7 +13,7 @@ import (
 	"nines/adapters/host/ssh"
 	"nines/adapters/server"
 	"nines/cmd/internal/exit"
-	"nines/internal/kube"
+	"nines/cmd/internal/kubetarget"
 	"nines/internal/run/assembly"
 )
 
@@ -120,7 +120,7 @@ func install(ctx context.Context, sys *adapters.System, binary, version string, 
 }
 
 // checkPods checks that a trial can run in pods, before anything is created.
-func checkPods(ctx context.Context, cluster kube.Selection, p assembly.Trial) error {
+func checkPods(ctx context.Context, cluster kubetarget.Pinned, p assembly.Trial) error {
 	x, err := assembly.Specify(p)
 	if err != nil {
 		return exit.BadInput(err)
@@ -144,7 +144,7 @@ func checkPods(ctx context.Context, cluster kube.Selection, p assembly.Trial) er
 }
 
 // checkAdmission asks the API server whether it would accept the trial's pods.
-func checkAdmission(ctx context.Context, cluster kube.Selection, nodes int, what kubernetes.Workload) error {
+func checkAdmission(ctx context.Context, cluster kubetarget.Pinned, nodes int, what kubernetes.Workload) error {
 	on, err := ConnectKubernetes(cluster)
 	if err != nil {
 		return err
@@ -161,9 +161,11 @@ func WithAPITimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 }
 
 // ConnectKubernetes connects to a pinned cluster.
-func ConnectKubernetes(pinned kube.Selection) (*kubernetes.Cluster, error) {
+func ConnectKubernetes(pinned kubetarget.Pinned) (*kubernetes.Cluster, error) {
 	if pinned.File == "" {
 		return nil, errors.New("no Kubernetes cluster was pinned for this trial: start it with nines run")
 	}
-	return kubernetes.Connect(kubernetes.Access(pinned), os.Getenv)
+	c, err := kubernetes.Connect(kubernetes.Access(pinned.Selection), os.Getenv)
+	c.AcceptDataLoss = pinned.AcceptDataLoss
+	return c, err
 }

@@ -12,13 +12,12 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/cmd/internal/kubetarget"
-	"nines/internal/kube"
 	"nines/internal/run/assembly"
 )
 
 // SelectPods returns the pods behind the endpoints of a trial, after checking that they are ready and
 // that each of its pod faults is possible. It only reads.
-func SelectPods(ctx context.Context, cluster kube.Selection, p assembly.Trial) (*kubernetes.Selection, error) {
+func SelectPods(ctx context.Context, cluster kubetarget.Pinned, p assembly.Trial) (*kubernetes.Selection, error) {
 	theirs, err := adapters.ExistingPods(p.System.Settings)
 	if err != nil {
 		return nil, err

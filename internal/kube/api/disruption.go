@@ -21,10 +21,10 @@ type Budget struct {
 	}
 }
 
-// Covers reports whether the budget applies to a pod.
+// Covers reports whether the budget applies to a pod. One whose selector cannot be parsed applies to all.
 func (b *Budget) Covers(p *Pod) bool {
 	s, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
-	return err == nil && s.Matches(labels.Set(p.Metadata.Labels))
+	return err != nil || s.Matches(labels.Set(p.Metadata.Labels))
 }
 
 // Budgets lists the PodDisruptionBudgets of the namespace.

@@ -26,8 +26,9 @@ type Pod struct {
 				Name          string
 				ContainerPort int
 			}
+			VolumeMounts []mount
 		}
-		Volumes []struct{ PersistentVolumeClaim *struct{} }
+		Volumes []volume
 	}
 	Status struct {
 		Phase, PodIP          string
@@ -116,11 +117,6 @@ func (p *Pod) AnyVersion() *Pod {
 	q := *p
 	q.Metadata.ResourceVersion = ""
 	return &q
-}
-
-// HasPersistentVolume reports whether the pod has a PersistentVolumeClaim.
-func (p *Pod) HasPersistentVolume() bool {
-	return slices.ContainsFunc(p.Spec.Volumes, func(v struct{ PersistentVolumeClaim *struct{} }) bool { return v.PersistentVolumeClaim != nil })
 }
 
 // transientReasons are the waiting reasons that may resolve by themselves.

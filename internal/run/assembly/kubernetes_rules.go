@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"nines/adapters"
+	"nines/adapters/host/kubernetes"
 	"nines/chaos"
 	"nines/internal/kube"
 )
@@ -65,7 +66,7 @@ func podRules(p Trial) []kube.Rule {
 // replacementRules returns the permissions for the faults that replace pods.
 func replacementRules(p Trial) (rules []kube.Rule) {
 	budgets := allow("policy", "poddisruptionbudgets", "list")
-	budgets.Optional = !SelectsPods(p)
+	budgets.Optional = p.System.Settings["selector"] == "" || p.System.Settings["ignore-budget"] == kubernetes.AllBudgets
 	for _, f := range p.Faults() {
 		for _, how := range chaos.ReplacementsOf(f) {
 			switch {
