@@ -7,15 +7,6 @@ import (
 	"nines/results"
 )
 
-// The run prints a warning for a system that other machines can reach without credentials.
-func TestDatabasesWithoutPasswordsAreUnprotected(t *testing.T) {
-	for _, name := range []string{"mongodb", "galera"} {
-		if s, err := adapters.Lookup(name); err != nil || s.Unprotected() == "" {
-			t.Errorf("%s is not reported as unprotected (%v)", name, err)
-		}
-	}
-}
-
 func TestDatabaseGuaranteesFollowSettings(t *testing.T) {
 	type settings = map[string]string
 	for _, c := range []struct {

@@ -108,10 +108,13 @@ func joinEtcd(e Existing) (server.Server, error) {
 			return nil, err
 		}
 	}
+	c.Secret = e.Secret
 	s := etcdclient.New(c)
 	s.Dialer = e.Dial
 	s.BypassLearners = e.Dial == nil || Lodged(e.Settings)
-	s.Access, err = etcd.ParseAccess(e.Getenv, e.TLS)
+	if e.Secret == "" {
+		s.Access, err = etcd.ParseAccess(e.Getenv, e.TLS)
+	}
 	return s, err
 }
 
@@ -134,6 +137,7 @@ func etcdPods(s *System, set map[string]string, w *host.World) (what kubernetes.
 		what.Theirs, err = existingEtcdPods(set)
 		return what, err
 	}
-	what.Image, what.Volume = cmp.Or(set["image"], etcd.Official+cmp.Or(set["version"], s.Program.Usual)), set["volume"]
+	etcd.UseImage(&what, cmp.Or(set["image"], etcd.Official+cmp.Or(set["version"], s.Program.Usual)))
+	what.Volume = set["volume"]
 	return what, nil
 }

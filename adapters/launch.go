@@ -68,6 +68,8 @@ type Existing struct {
 	TLS bool
 	// Getenv looks up the credentials, under the names that the product's own tools use.
 	Getenv func(name string) string
+	// Secret replaces TLS and Getenv for pods that nines has created. See [Launch.Secret].
+	Secret string
 	// Dial connects to a node in a pod. It is nil for nodes that can be reached directly.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 	// Timeout is the client timeout of a request. Zero selects the client's default.

@@ -23,13 +23,14 @@ type mockCluster struct {
 	uid      string   // the UID returned for every namespace
 	podIP    string   // if empty, creating objects is refused, so trials fail at once
 	onCreate func()   // called, with the lock held, when a trial creates its Job
+	volume   string   // the kind of the pod's volume
 	requests []string // METHOD PATH
 }
 
 const mockToken = "token-that-must-stay-secret"
 
 func newMockCluster(t *testing.T, uid string) *mockCluster {
-	m := &mockCluster{uid: uid}
+	m := &mockCluster{uid: uid, volume: "persistentVolumeClaim"}
 	m.Server = httptest.NewTLSServer(m)
 	t.Cleanup(m.Close)
 	return m
@@ -55,7 +56,7 @@ func (m *mockCluster) respond(w http.ResponseWriter, r *http.Request) (ok bool) 
 		ip = "127.0.0.1"
 	}
 	pod := fmt.Sprintf(`{"metadata": {"name": "etcd-0", "uid": "1", "labels": {"role": "master"}, "ownerReferences": [{"kind": "StatefulSet", "name": "etcd", "controller": true}]},
-		"spec": {"containers": [{"name": "etcd"}]}, "status": {"podIP": %q, "containerStatuses": [{"ready": true, "state": {"running": {}}}]}}`, ip)
+		"spec": {"containers": [{"name": "etcd"}], "volumes": [{"name": "data", %q: {}}]}, "status": {"podIP": %q, "containerStatuses": [{"ready": true, "state": {"running": {}}}]}}`, m.volume, ip)
 	if method == http.MethodPost && path.Base(r.URL.Path) == "jobs" && m.onCreate != nil {
 		m.onCreate()
 	}

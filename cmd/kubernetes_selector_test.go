@@ -40,7 +40,7 @@ func TestPodFailoverDryRun(t *testing.T) {
 		if g.Selector != "app=etcd" || !slices.Equal(g.Pods, pods) || g.Leader != "etcd-0" {
 			t.Errorf("%s: selected %+v", system, g)
 		}
-		if !slices.Equal(g.Faults, []string{"delete-pod(leader)"}) || !slices.Equal(g.WithoutVolume, pods) {
+		if !slices.Equal(g.Faults, []string{"delete-pod(leader)"}) || g.WithoutVolume != nil {
 			t.Errorf("%s: planned %+v", system, g)
 		}
 	}
@@ -72,6 +72,37 @@ func TestPodFailoverRun(t *testing.T) {
 		if got := c.lab.seen(http.MethodDelete); (len(got) > 0) != deletes || (code == exit.Usage) == deletes {
 			t.Errorf("status %d: exit code %d after the deletions %q: %s%s", status, code, got, out, errs)
 		}
+	}
+}
+
+// Only the flag accepts the loss of a pod's data, and it reaches the process of the trial.
+func TestDataLossNeedsItsFlag(t *testing.T) {
+	t.Parallel()
+	service := httptest.NewServer(http.NotFoundHandler())
+	defer service.Close()
+	c, messages := newTwoClusters(t, "lab"), golden.Open(t)
+	refused := func(name string, args ...string) {
+		t.Helper()
+		_, errs, code := nines(t, args...)
+		if got := c.lab.seen(http.MethodDelete + " /api/v1/"); code != exit.Usage || len(got) > 0 || !strings.Contains(errs, "--accept-data-loss") {
+			t.Errorf("%s: exit code %d after %q: %s", name, code, got, errs)
+		}
+		messages.Check(t, name, finalError(t, errs))
+	}
+	// The first trial ends with the cluster's replacement, which leaves a run to resume.
+	resumed := filepath.Join(t.TempDir(), "run")
+	c.lab.change(func() { c.lab.volume, c.lab.onCreate = "emptyDir", func() { c.lab.uid = "uid-other" } })
+	nines(t, c.run(resumed, "delete-pod(n1)", "--repeat", "2", "--accept-data-loss")...)
+	c.lab.change(func() { c.lab.uid, c.lab.onCreate = "uid-lab", nil })
+	refused("resumed", "run", "--resume", resumed)
+	if out, errs, code := nines(t, "run", "--resume", resumed, "--accept-data-loss", "--dry-run"); code != exit.OK || !strings.Contains(out, "destroy the data") {
+		t.Errorf("resumed with the flag: exit code %d: %s%s", code, out, errs)
+	}
+	refused("as nodes", c.run(filepath.Join(t.TempDir(), "run"), "rollout()", "--yes")...)
+	behind := c.run(filepath.Join(t.TempDir(), "run"), "delete-pod(any)", "--systems", httpSystemFile(t), "--endpoints", service.URL, "--read-only", "--yes")
+	refused("behind endpoints", behind...)
+	if out, errs, _ := nines(t, append(behind, "--accept-data-loss")...); len(c.lab.seen(http.MethodDelete+" /api/v1/")) == 0 {
+		t.Errorf("no deletion with the flag: %s%s", out, errs)
 	}
 }
 

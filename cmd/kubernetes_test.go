@@ -61,6 +61,12 @@ func TestExistingClusterGetsNoLoad(t *testing.T) {
 			t.Errorf("%s: its election timeout is said to be %v", f.System, f.Election)
 		}
 	}
+	for set, loaded := range map[string]bool{"load.deadline=1s": false, "load.policy=leader": false, "load.rate=50": true, "load.arrivals=constant": true} {
+		c := &run.Command{Scenario: "steady", Systems: []string{"etcd"}, Set: []string{set}, Selector: "app=etcd"}
+		if s, err := c.Effective(); err != nil || (s.Load.Rate > 0) != loaded {
+			t.Errorf("a built-in scenario with %s: want load: %t; %v", set, loaded, err)
+		}
+	}
 	messages := golden.Open(t)
 	for _, shape := range []string{"ramp: {to: 500}", "burst: {times: 4, every: 2s, for: 1s}"} {
 		_, err := (&run.Command{Scenario: file, Set: []string{"load={" + shape + "}"}}).Effective()
@@ -77,7 +83,7 @@ func TestManifests(t *testing.T) {
 	if code != exit.OK {
 		t.Fatalf("exit code %d: %s", code, errs)
 	}
-	for _, want := range []string{"kind: Service\n", "kind: StatefulSet\n", "replicas: 5\n", `image: "mine:1"`, `"--election-timeout","1000"`, "completions: 2\n"} {
+	for _, want := range []string{"kind: Secret\n", `"key.pem":"generated for each trial"`, "kind: Service\n", "kind: StatefulSet\n", "replicas: 5\n", `image: "mine:1"`, `"--election-timeout","1000"`, "completions: 2\n"} {
 		if strings.Count(out, want) != 1 {
 			t.Errorf("%q stands there %d times in\n%s", want, strings.Count(out, want), out)
 		}

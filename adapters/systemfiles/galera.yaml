@@ -16,6 +16,7 @@ start_timeout: 4m
 files:
   # As galera_recovery does in mariadb.service. Without its position, a crashed node needs a full state transfer.
   recover.sh: |
+    [ ! -s sst/secrets ] || export RSYNC="$(command -v rsync)" PATH="$PWD/sst:$PATH"
     if [ -e data/grastate.dat ]; then
       log=$("$@" --wsrep-recover --disable-log-error 2>&1)
       status=$?
@@ -25,8 +26,15 @@ files:
       [ -z "$position" ] || set -- "$@" --wsrep-start-position="$position"
     fi
     exec "$@"
+  # During a full state transfer, the joiner runs an rsync daemon that would let anyone write to its data directory.
+  sst/rsync: |
+    #!/bin/sh
+    secrets=${0%/*}/secrets
+    [ "$1" != --daemon ] || set -- "$@" --dparam=authusers=nines --dparam=secretsfile="$secrets"
+    USER=nines RSYNC_PASSWORD=$(cut -d: -f2 "$secrets") exec "$RSYNC" "$@"
+  sst/secrets: "{{if .Remote}}nines:{{.Secret}}\n{{end}}"
   init.sql: |
-    create user nines;
+    create user nines identified by '{{.Secret}}';
     grant all on nines.* to nines;
   # The last value of an option counts: first the defaults, then the scenario's config, then what nines controls.
   my.cnf: |
@@ -43,6 +51,8 @@ files:
     binlog_format=ROW
     wsrep_on=ON
     wsrep_provider={{.Settings.provider}}
+    # A node can join only if it knows the name.
+    wsrep_cluster_name={{.Secret}}
     wsrep_cluster_address=gcomm://{{join .Hosts ","}}
     wsrep_node_name={{.Name}}
     wsrep_node_address={{.Host}}
@@ -106,7 +116,7 @@ position: {query: show status like 'wsrep_last_committed', match: '(\d+)$'}
 # An empty node gets all data, also the system tables, by a full state transfer from a running node.
 replace: {init: mkdir data}
 
-client: {protocol: mysql, user: nines}
+client: {protocol: mysql, user: nines, password: "{{.Secret}}"}
 
 quorum: majority
 

@@ -12,12 +12,15 @@ settings:
 
 files:
   mongod.conf: "{{.Config}}"
+  # A key file makes members and clients log in. The sandbox needs none, and spares new connections the cost of SCRAM.
+  keyfile: "{{.Secret}}"
 
 init: mkdir data
 
 processes:
   # The command line overrides the file.
   - command: mongod --replSet rs --bind_ip {{.Host}} --dbpath data --nounixsocket --quiet
+      {{if .Remote}} --keyFile keyfile --setParameter enableLocalhostAuthBypass=false {{end}}
       {{if not (or (.Option "wiredTigerCacheSizeGB") (.Option "storage.wiredTiger.engineConfig.cacheSizeGB")
         (.Option "wiredTigerCacheSizePct") (.Option "storage.wiredTiger.engineConfig.cacheSizePct"))}} --wiredTigerCacheSizeGB 0.25 {{end}}
       {{if .Config}} --config mongod.conf {{end}}
@@ -87,9 +90,13 @@ replace:
     - {query: '{"replSetGetStatus": 1}', match: '"votingMembersCount":{{len .Nodes}},'}
     - {query: '{"replSetGetConfig": 1, "commitmentStatus": true}', match: '"commitmentStatus":true'}
 
+# The client uses the members' account, whose password is the key. No other exists before the replica set has a primary.
 client:
   protocol: mongodb
+  user: "{{if .Remote}}__system{{end}}"
+  password: "{{if .Remote}}{{.Secret}}{{end}}"
   options:
+    authSource: "{{if .Remote}}local{{end}}"
     w: "{{.Settings.write_concern}}"
     readConcernLevel: "{{.Settings.read_concern}}"
     reads: "{{.Settings.reads}}"

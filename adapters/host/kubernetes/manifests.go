@@ -23,8 +23,15 @@ type Workload struct {
 	Port   int    // the client port
 	Load   int    // the number of pods for load agents
 	Ready  string // the HTTP path of the readiness probe; "" for none
-	// Privileged makes the pods privileged and has them wait for an agent: see [Site.Machines]. Ready
-	// and Args are then ignored.
+	// ReadyPort is the port of the readiness probe, which has no credentials; 0 for Port.
+	ReadyPort int
+	// Secret is the random value from which the server's credentials are derived. Without it, the manifests
+	// have placeholders, with which no server starts.
+	Secret string
+	// Credentials returns the files in [SecretDir] by name, given the host names of all nodes. It may be nil.
+	Credentials func(secret string, hosts []string) map[string]string
+	// Privileged makes the pods privileged and has them wait for an agent: see [Site.Machines]. Ready,
+	// Credentials and Args are then ignored.
 	Privileged bool
 	// Args returns the server's command line, given the host names of all nodes. In the result, $(HOST)
 	// expands to the node's own host name, and $$ stands for $.
@@ -52,6 +59,9 @@ const (
 	dataDir = "/data"
 	busybox = "/nines/busybox"
 )
+
+// SecretDir is the directory of [Workload.Credentials] in the pod of a server.
+const SecretDir = "/credentials"
 
 // The label keys of a trial's objects.
 const (
@@ -87,6 +97,15 @@ func Manifests(name string, nodes int, w Workload) (string, error) {
 	if w.Theirs == nil {
 		args = w.Args(hostsOf(name, nodes))
 	}
+	var files map[string]string
+	if w.Theirs == nil && !w.Privileged && w.Credentials != nil {
+		files = w.Credentials(w.Secret, hostsOf(name, nodes))
+	}
+	if w.Secret == "" {
+		for file := range files {
+			files[file] = "generated for each trial"
+		}
+	}
 	var out strings.Builder
 	err = t.Execute(&out, struct {
 		Workload
@@ -95,7 +114,9 @@ func Manifests(name string, nodes int, w Workload) (string, error) {
 		Script       string
 		Args         []string
 		Security     api.Object
-	}{w, name, nodes, int(lease.Seconds()), script, args, w.securityContext()})
+		Files        map[string]string
+		SecretDir    string
+	}{w, name, nodes, int(lease.Seconds()), script, args, w.securityContext(), files, SecretDir})
 	if err != nil || w.Overlay == nil {
 		return out.String(), err
 	}
@@ -110,7 +131,7 @@ func withOverlay(text string, overlay kube.Overlay) (string, error) {
 	}
 	var documents []string
 	for _, o := range all {
-		spec := o["spec"].(api.Object)
+		spec, _ := o["spec"].(api.Object) // a Secret has none
 		if template, ok := spec["template"].(api.Object); ok {
 			if spec["template"], err = overlay.Apply(template); err != nil {
 				return "", err

@@ -17,6 +17,17 @@ spec:
       - name: none
         image: {{json .Tools}}
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+{{- if .Files}}
+---
+# The server accepts only clients and peers that have these credentials.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{.Name}}
+  labels: {app.kubernetes.io/managed-by: nines, app.kubernetes.io/instance: {{.Name}}}
+immutable: true
+stringData: {{json .Files}}
+{{- end}}
 {{- if not .Theirs}}
 ---
 # Gives each pod a DNS name, even before it is ready.
@@ -91,7 +102,7 @@ spec:
         ports:
         - {name: client, containerPort: {{.Port}}}
 {{- if .Ready}}
-        readinessProbe: {periodSeconds: 1, timeoutSeconds: 1, httpGet: {path: {{json .Ready}}, port: client}}
+        readinessProbe: {periodSeconds: 1, timeoutSeconds: 1, httpGet: {path: {{json .Ready}}, port: {{or .ReadyPort "client"}}}}
 {{- end}}
         securityContext: *least
 {{- end}}
@@ -99,8 +110,14 @@ spec:
         volumeMounts:
         - {name: data, mountPath: /data}
         - {name: nines, mountPath: /nines}
+{{- if .Files}}
+        - {name: credentials, mountPath: {{.SecretDir}}, readOnly: true}
+{{- end}}
       volumes:
       - {name: nines, emptyDir: {}}
+{{- if .Files}}
+      - {name: credentials, secret: {secretName: {{.Name}}}}
+{{- end}}
 {{- if .Volume}}
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Delete}
   volumeClaimTemplates:

@@ -52,7 +52,7 @@ func (s *Site) deleted(ctx context.Context, label string, known map[string]*api.
 	if len(known) == 0 {
 		return nil, nil
 	}
-	existing, err := (&Cluster{s.api}).pods(ctx, label)
+	existing, err := (&Cluster{api: s.api}).pods(ctx, label)
 	if err != nil {
 		return nil, err
 	}

@@ -28,6 +28,8 @@ type operated struct {
 	events  []object // the events that a watch for the leader receives
 	status  int      // if not 0, the HTTP status of the response to a deletion or eviction
 	changes []string // every request that would modify something, with its body
+
+	hidesBudgets bool // the user may not list them
 }
 
 func (o *operated) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -39,6 +41,8 @@ func (o *operated) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case name == "selfsubjectaccessreviews":
 		asked := body["spec"].(object)["resourceAttributes"].(object)
 		_ = json.NewEncoder(w).Encode(object{"status": object{"allowed": asked["namespace"] == "lab" && asked["verb"] == "list" && asked["resource"] == "pods"}})
+	case name == "poddisruptionbudgets" && o.hidesBudgets:
+		w.WriteHeader(http.StatusForbidden)
 	case name == "poddisruptionbudgets":
 		_ = json.NewEncoder(w).Encode(object{"items": o.budgets})
 	case r.URL.Query().Get("labelSelector") == "app=db,role=primary":
@@ -220,6 +224,7 @@ func TestBudgets(t *testing.T) {
 		"too many pods":                {"force-delete-pod(all)", "", budget("b", all, 2, 1, 3), false, false},
 		"another budget is ignored":    {"delete-pod(leader)", "other", budget("b", leader, 1, 0, 1), false, false},
 		"the budget is ignored":        {"delete-pod(leader)", "b", budget("b", leader, 1, 0, 1), true, false},
+		"all budgets are ignored":      {"delete-pod(leader)", "all", budget("b", leader, 1, 0, 1), true, false},
 		"an eviction cannot ignore it": {"evict-pod(leader)", "b", budget("b", leader, 1, 0, 1), false, false},
 	} {
 		o := &operated{pods: []object{primary("db-1"), replica("db-2"), replica("db-3")}, budgets: []object{c.budget}}

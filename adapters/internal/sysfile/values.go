@@ -43,6 +43,7 @@ type Values struct {
 	Shards       []ShardValues
 	Settings     map[string]string
 	Secret       string // the same on all nodes
+	Remote       bool   // other machines can reach the nodes, and Secret is random
 	FileDir      string // the directory of the system file
 
 	HeartbeatMS, ElectionMS int64 // the scenario's timing
@@ -57,7 +58,7 @@ type Values struct {
 
 // The names that templates may use: in the client section, in the requests of the http
 // client, and in commands, files and checks.
-func clusterFields() []string { return []string{"Settings", "Secret", "FileDir"} }
+func clusterFields() []string { return []string{"Settings", "Secret", "Remote", "FileDir"} }
 func requestFields() []string {
 	return []string{"Key", "Value", "Expected", "Prefix", "Settings", "Secret", "Vars"}
 }
@@ -80,7 +81,7 @@ const localSecret = "NINESLOCALCLUSTERSECRET234"
 // clusterValues returns the values that do not depend on the nodes. Settings that are not given have their
 // defaults.
 func (f *File) clusterValues(settings map[string]string, secret string) Values {
-	v := Values{Settings: make(map[string]string), Secret: cmp.Or(secret, localSecret), FileDir: f.Dir}
+	v := Values{Settings: make(map[string]string), Secret: cmp.Or(secret, localSecret), Remote: secret != "", FileDir: f.Dir}
 	for _, s := range f.Settings {
 		value, given := settings[s.Name]
 		if !given {

@@ -90,7 +90,8 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 	}, c.commonArgs(w)...), Ports: host.PortsOf(me.ClientAt(ClientPort), me.PeerAt(PeerPort))}
 	p.Name, p.Data = "etcd", []string{"data/member/wal/*.wal", "data/member/snap/*.snap", "data/member/snap/db"}
 	if c.Secret != "" {
-		c.requireTLS(&p, all)
+		p.Files = c.credentials(all)
+		p.Argv = append(append(p.Argv, tlsArgs("")...), "--"+skipPeerAddress(c.version))
 	}
 	return []host.Process{p.With(w.Override("etcd"))}
 }

@@ -1,6 +1,8 @@
 package etcd
 
 import (
+	"maps"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -18,23 +20,50 @@ func Theirs(labels map[string]string) *kubernetes.Theirs {
 	return &kubernetes.Theirs{Labels: labels, Program: "etcd", Abort: "QUIT"}
 }
 
-// Pods returns the Kubernetes workload for the nodes. The caller adds the images.
+// healthPort serves only /health and /metrics, because the kubelet's probe cannot present a certificate.
+const healthPort = 2381
+
+// Pods returns the Kubernetes workload for the nodes. The caller adds the images and the secret.
 func (c Config) Pods(w *host.World) kubernetes.Workload {
 	port, _ := strconv.Atoi(ClientPort)
-	return kubernetes.Workload{Port: port, Ready: "/health", Env: w.Override("etcd").Env, Args: func(hosts []string) []string {
+	what := kubernetes.Workload{Port: port, Ready: "/health", ReadyPort: healthPort, Env: w.Override("etcd").Env}
+	what.Credentials = func(secret string, hosts []string) map[string]string {
+		var all []host.Place
+		for _, h := range hosts {
+			all = append(all, host.Place{Client: h, Peer: h})
+		}
+		return Config{Secret: secret}.credentials(all)
+	}
+	what.Args = func(hosts []string) []string {
 		var members []string
 		for _, h := range hosts {
-			members = append(members, h+"=http://"+h+":"+PeerPort)
+			members = append(members, h+"=https://"+h+":"+PeerPort)
 		}
-		args := []string{
+		args := append([]string{
 			"etcd", "--name", "$(HOST)", "--data-dir", "etcd",
-			"--listen-client-urls", "http://0.0.0.0:" + ClientPort, "--advertise-client-urls", "http://$(HOST):" + ClientPort,
-			"--listen-peer-urls", "http://0.0.0.0:" + PeerPort, "--initial-advertise-peer-urls", "http://$(HOST):" + PeerPort,
+			"--listen-client-urls", "https://0.0.0.0:" + ClientPort, "--advertise-client-urls", "https://$(HOST):" + ClientPort,
+			"--listen-peer-urls", "https://0.0.0.0:" + PeerPort, "--initial-advertise-peer-urls", "https://$(HOST):" + PeerPort,
+			"--listen-metrics-urls", "http://0.0.0.0:" + strconv.Itoa(healthPort),
 			"--initial-cluster", strings.Join(members, ","), "--initial-cluster-state", "new",
-		}
+		}, tlsArgs(kubernetes.SecretDir)...)
 		for _, arg := range append(c.commonArgs(w), w.Override("etcd").Args...) {
 			args = append(args, kube.Literal(arg))
 		}
 		return args
-	}}
+	}
+	return what
+}
+
+var imageVersion = regexp.MustCompile(`:v?(3\.\d+)[^/:]*(@.*)?$`)
+
+// UseImage makes a workload run an image, whose tag should name the release. The option that depends on the release is
+// a variable, because etcd ignores an unknown one. It then also checks each peer's address against DNS.
+func UseImage(what *kubernetes.Workload, image string) {
+	version := "v3.5." // 3.4 to 3.6 know the option by this release's name
+	if m := imageVersion.FindStringSubmatch(image); m != nil {
+		version = "v" + m[1] + "."
+	}
+	env := map[string]string{"ETCD_" + strings.ToUpper(strings.ReplaceAll(skipPeerAddress(version), "-", "_")): "true"}
+	maps.Copy(env, what.Env)
+	what.Image, what.Env = image, env
 }

@@ -10,6 +10,7 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"net"
+	"path"
 	"strings"
 	"time"
 
@@ -34,29 +35,46 @@ func (c Config) ClientTLS() *tls.Config {
 	ca, cert, key := c.issue(nil)
 	roots := x509.NewCertPool()
 	roots.AddCert(ca)
-	return &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{{Certificate: [][]byte{cert}, PrivateKey: key}}}
+	return &tls.Config{
+		Certificates: []tls.Certificate{{Certificate: [][]byte{cert}, PrivateKey: key}},
+		// Only the CA is checked. All nodes have the same key, so a name would prove nothing, and a pod has several.
+		InsecureSkipVerify: true,
+		VerifyConnection: func(s tls.ConnectionState) error {
+			_, err := s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: roots})
+			return err
+		},
+	}
 }
 
-// requireTLS adds the certificates and the flags that require them.
-func (c Config) requireTLS(p *host.Process, all []host.Place) {
+// credentials returns the files of a node's certificates by name.
+func (c Config) credentials(all []host.Place) map[string]string {
 	ca, cert, key := c.issue(all)
 	encode := func(kind string, der []byte) string {
 		return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
 	}
-	p.Files = map[string]string{
+	return map[string]string{
 		caFile:   encode("CERTIFICATE", ca.Raw),
 		certFile: encode("CERTIFICATE", cert),
 		keyFile:  encode("EC PRIVATE KEY", must(x509.MarshalECPrivateKey(key))),
 	}
+}
+
+// tlsArgs returns the flags that require the certificates in a directory.
+func tlsArgs(dir string) (args []string) {
 	for _, flag := range []string{"--", "--peer-"} {
-		p.Argv = append(p.Argv, flag+"client-cert-auth", flag+"trusted-ca-file", caFile, flag+"cert-file", certFile, flag+"key-file", keyFile)
+		args = append(args, flag+"client-cert-auth",
+			flag+"trusted-ca-file", path.Join(dir, caFile), flag+"cert-file", path.Join(dir, certFile), flag+"key-file", path.Join(dir, keyFile))
 	}
-	// A machine with several addresses may connect to its peers from one that is not in the certificate.
-	skip := "--peer-skip-client-san-verification"
-	if strings.HasPrefix(c.version, "v3.4.") || strings.HasPrefix(c.version, "v3.5.") {
-		skip = "--experimental-peer-skip-client-san-verification"
+	return args
+}
+
+// skipPeerAddress returns the name of the flag with which a node accepts a peer's certificate from any address. A machine
+// with several addresses may use one that is not in the certificate, and DNS learns the address of a new pod late.
+func skipPeerAddress(version string) string {
+	if strings.HasPrefix(version, "v3.4.") || strings.HasPrefix(version, "v3.5.") {
+		return "experimental-peer-skip-client-san-verification"
 	}
-	p.Argv = append(p.Argv, skip)
+	return "peer-skip-client-san-verification"
 }
 
 // issue returns the CA, and a certificate with its key that is valid for clients and for servers at the places.

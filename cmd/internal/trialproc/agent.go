@@ -87,7 +87,7 @@ func joinAsAgent(x *assembly.Spec) (func(host.World) (bench.Cluster, error), err
 		return joinExisting(x)
 	}
 	if x.Host().Name == assembly.Kubernetes {
-		s, err := x.Adapter.Join(adapters.Existing{Settings: x.Settings, Getenv: noCredentials, Dial: kubernetes.DialInside})
+		s, err := x.Adapter.Join(adapters.Existing{Settings: x.Settings, Secret: x.Secret, Getenv: noCredentials, Dial: kubernetes.DialInside})
 		return server.Join(s, StatusInterval), err
 	}
 	s, err := x.Adapter.Launch(adapters.Launch{Settings: x.Settings, Secret: x.Secret})

@@ -48,7 +48,7 @@ func startInPods(x *assembly.Spec) (func(host.World) (bench.Cluster, error), err
 		return startReleases(x)
 	}
 	return func(w host.World) (bench.Cluster, error) {
-		s, err := x.Adapter.Join(adapters.Existing{Settings: x.Settings, Getenv: noCredentials, Dial: site.Dial})
+		s, err := x.Adapter.Join(adapters.Existing{Settings: x.Settings, Secret: x.Secret, Dial: site.Dial})
 		if err := cmp.Or(err, recordPods(&w, what)); err != nil {
 			return nil, errors.Join(err, site.Close())
 		}
@@ -75,7 +75,7 @@ func recordPods(w *host.World, what kubernetes.Workload) error {
 	return nil
 }
 
-// noCredentials is the credential lookup for a cluster without authentication.
+// noCredentials is the lookup for a client that gets none of the user's credentials.
 func noCredentials(string) string { return "" }
 
 // joinPods is like startInPods for existing pods.

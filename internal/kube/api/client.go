@@ -37,6 +37,7 @@ type Kind struct {
 var (
 	Jobs         = Kind{Group: "batch/v1", Plural: "jobs"}
 	Services     = Kind{Group: "v1", Plural: "services"}
+	Secrets      = Kind{Group: "v1", Plural: "secrets"}
 	StatefulSets = Kind{Group: "apps/v1", Plural: "statefulsets"}
 	Pods         = Kind{Group: "v1", Plural: "pods"}
 	Events       = Kind{Group: "v1", Plural: "events"}
@@ -49,6 +50,8 @@ func KindOf(o Object) (Kind, error) {
 		return Jobs, nil
 	case "Service":
 		return Services, nil
+	case "Secret":
+		return Secrets, nil
 	case "StatefulSet":
 		return StatefulSets, nil
 	}

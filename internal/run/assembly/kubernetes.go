@@ -54,7 +54,7 @@ func (x *Spec) Pods() (kubernetes.Workload, error) {
 	if what.Overlay, err = kube.ReadOverlay(cmp.Or(x.Settings["overlay"], os.Getenv(kube.OverlayFileVar))); err != nil {
 		return what, fmt.Errorf("system %s: overlay: %w", x.Label, err)
 	}
-	what.Load = x.Scenario.Load.Agents
+	what.Load, what.Secret = x.Scenario.Load.Agents, x.Secret
 	return what, nil
 }
 
@@ -65,6 +65,7 @@ func (x *Spec) Manifests(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	what.Secret = "" // the manifests are printed
 	text, err := kubernetes.Manifests(name, len(x.Nodes), what)
 	drains := func(f chaos.Fault) bool { return slices.Contains(chaos.ReplacementsOf(f), chaos.Drained) }
 	if err != nil || !slices.ContainsFunc(x.Faults(), drains) {

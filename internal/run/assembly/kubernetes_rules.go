@@ -46,6 +46,9 @@ func podRules(p Trial) []kube.Rule {
 	if !existing {
 		rules = append(rules, allow("", "services", "create"), allow("apps", "statefulsets", "create"))
 	}
+	if !existing && !privileged { // a privileged pod gets its credentials from its agent
+		rules = append(rules, allow("", "secrets", "create"))
+	}
 	if privileged || p.Scenario.Load.Agents > 0 || needs&execCaps() != 0 {
 		exec := allow("", "pods/exec", "get", "create")
 		exec.Optional = existing && p.Scenario.Load.Agents == 0 // without exec, these faults are reported as not applicable

@@ -20,7 +20,10 @@ func TestKubernetesRules(t *testing.T) {
 		{behind, "evict-pod(leader)", "list, watch pods; create pods/eviction; list poddisruptionbudgets.policy"},
 		{existing, "rollout()", "(list events); list, watch pods; patch statefulsets.apps; create, delete, patch jobs.batch"},
 		{existing, "one-of(crash(leader), delete-pod(leader))",
-			"(list events); delete, list, watch pods; (create, get pods/exec); create, delete, patch jobs.batch; (list poddisruptionbudgets.policy)"},
+			"(list events); delete, list, watch pods; (create, get pods/exec); create, delete, patch jobs.batch; list poddisruptionbudgets.policy"},
+		{strings.Replace(behind, "app=db", "app=db, ignore-budget: all", 1), "delete-pod(any)", "delete, list, watch pods; (list poddisruptionbudgets.policy)"},
+		{"host: kubernetes, systems: [{system: etcd, volume: 1Gi}]", "delete-pod(any)", "(list events); delete, list, watch pods; create secrets; create services; " +
+			"create statefulsets.apps; create, delete, patch jobs.batch; (list poddisruptionbudgets.policy)"},
 	} {
 		text := "{" + c.target + ", duration: 20s, faults: [{at: 1s, for: 1s, fault: '" + c.fault + "'}]}"
 		s, err := scenario.Parse("s.yaml", []byte(text), assembly.Catalog())

@@ -43,7 +43,7 @@ func byProcess(sys *adapters.System, given map[string]scenario.Override) map[str
 // customize resolves the overrides and chooses the trial's secret. It adds the overrides to the
 // effective settings, so that trials with different configurations are never taken for the same.
 func (x *Spec) customize() (err error) {
-	if x.Host().Listed {
+	if x.Host().Listed || x.Host().Name == Kubernetes && !adapters.Lodged(x.Settings) {
 		x.Secret = rand.Text()
 	}
 	if x.Custom, err = resolve(&x.Adapter, x.System.Settings, x.System.Overrides); err != nil {
@@ -100,11 +100,8 @@ func Notices(s *scenario.Scenario) []string {
 			if (on.Listed || on.Name == Kubernetes) && optionsOf(&sys, y).Options["loadmodule"] != "" {
 				notices[fmt.Sprintf(moduleWarning, y.Label)] = true
 			}
-			switch {
-			case on.Listed && sys.Unprotected() != "":
+			if on.Listed && sys.Unprotected() != "" {
 				notices[fmt.Sprintf("warning: %s: %s cannot be protected, and is open to anyone who can reach the hosts during the run", y.Label, sys.Unprotected())] = true
-			case on.Name == Kubernetes && !adapters.Lodged(y.Settings):
-				notices[fmt.Sprintf("warning: %s: the pods of the trial require no credentials, and are open to any pod that can reach them during the run", y.Label)] = true
 			}
 		}
 	}

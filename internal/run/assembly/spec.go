@@ -31,8 +31,8 @@ type Spec struct {
 	Custom adapters.Resolved
 	// Upgrade is the release that upgrade-to describes, or nil.
 	Upgrade *adapters.Release
-	// Secret is the random value from which the credentials of servers on SSH hosts are derived. It is
-	// empty on other hosts.
+	// Secret is the random value from which the credentials of servers on SSH hosts and in pods are derived.
+	// It is empty on other hosts, and for an existing cluster.
 	Secret string
 	// Open creates the site of the nodes. If it is nil, the host's default is used.
 	Open func(host.World) (host.Site, error)

@@ -1,0 +1,259 @@
+package adapters_test
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	natsgo "github.com/nats-io/nats.go"
+	amqp "github.com/rabbitmq/amqp091-go"
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+
+	"nines/adapters"
+	"nines/adapters/host"
+	"nines/adapters/host/kubernetes"
+	"nines/adapters/internal/livetest"
+	"nines/adapters/server"
+	"nines/adapters/server/etcd/etcdclient"
+	"nines/bench"
+	"nines/internal/test/nodetest"
+	"nines/internal/test/testenv"
+)
+
+// A login is an attempt to use a port without the secret. It returns the server's response.
+type login func(t *testing.T, ip, port string) string
+
+// A port has a login with the text of its refusal, or the reason why it has none.
+type port struct {
+	login           login
+	refusal, exempt string
+}
+
+const readOnly = "it serves only monitoring data"
+
+// portsOf has every port of every server that nines can start on a real address.
+func portsOf(system string) map[int]port {
+	sql := port{login: client("mariadb", "--no-defaults", "--host=IP", "--user=nines", "--execute=select 1"), refusal: "Access denied"}
+	switch system {
+	case "etcd": // etcdctl would retry until its timeout
+		mutual := port{login: get("https", "/version"), refusal: "certificate"}
+		return map[int]port{2379: mutual, 2380: mutual, 2381: {login: get("http", "/v3/kv/range"), refusal: "404"}}
+	case "redis", "valkey":
+		cli := port{login: client(system+"-cli", "-h", "IP", "-p", "PORT", "ping"), refusal: "NOAUTH"}
+		return map[int]port{6379: cli, 26379: cli}
+	case "nats":
+		connect := port{login: natsLogin, refusal: "Authorization Violation"}
+		return map[int]port{4222: connect, 6222: {login: send("CONNECT {}\r\nPING\r\n"), refusal: connect.refusal}, 8222: {exempt: readOnly}}
+	case "mongodb":
+		return map[int]port{27017: {login: mongoLogin, refusal: "Unauthorized"}}
+	case "galera":
+		return map[int]port{
+			3306: sql, 4567: {exempt: "a peer must send the secret as the cluster's name"},
+			4444: {exempt: "it is open only during a state transfer, which needs the secret"}, 4568: {exempt: "it is open only during an incremental transfer"},
+		}
+	case "mysql":
+		return map[int]port{3306: sql, 33061: {exempt: "only the members' addresses are allowed"}}
+	case "rabbitmq":
+		return map[int]port{
+			5672: {login: amqpLogin, refusal: "username or password"}, 15672: {login: get("http", "/api/overview"), refusal: "401"},
+			25672: {exempt: "the secret is Erlang's cookie"}, 4369: {exempt: readOnly}, 15692: {exempt: readOnly},
+		}
+	}
+	return nil
+}
+
+// TestSecretProtectsPorts starts every built-in server as it runs on SSH hosts and in pods. The client of
+// nines must be served, and a client without the secret must be refused. The other servers have only the sandbox.
+func TestSecretProtectsPorts(t *testing.T) {
+	for _, sys := range adapters.Servers() {
+		for where, runs := range map[string]bool{"ssh": sys.RunsOverSSH(), "pods": sys.RunsInPods()} {
+			if !runs {
+				continue
+			}
+			t.Run(sys.Name+"-"+where, func(t *testing.T) {
+				if portsOf(sys.Name) == nil {
+					t.Fatal("give this server a secret, and add its ports to portsOf")
+				}
+				binary, err := sys.Program.Find("", "")
+				testenv.Require(t, err)
+				t.Parallel()
+				if enterSandbox(t) {
+					wantProtected(t, &sys, binary, where == "pods")
+				}
+			})
+		}
+	}
+}
+
+func wantProtected(t *testing.T, sys *adapters.System, binary string, inPods bool) {
+	w := host.World{Nodes: []string{"n1", "n2", "n3"}, Keys: "test/", Messages: sys.Name == "rabbitmq"}
+	if sys.Name == "mysql" || sys.Name == "rabbitmq" { // they start slowly, and their peers have a secret in the sandbox too
+		w.Nodes = w.Nodes[:1]
+	}
+	w.Timing.Heartbeat, w.Timing.Election = 100*time.Millisecond, time.Second
+	w.Site = nodetest.Sandbox(t, w.Nodes...)
+	var ports []int
+	w.Configured = func(_ string, processes []host.Process) error {
+		for _, p := range processes {
+			ports = append(ports, p.Ports...)
+		}
+		return nil
+	}
+	version, err := sys.Program.Version(t.Context(), binary)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l := adapters.Launch{Settings: sys.Effective(map[string]string{"version": version}), Binary: binary, Secret: rand.Text()}
+	s, err := sys.Launch(l)
+	if inPods {
+		s, err = asInPods(sys, l, &w)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := server.Start(s)(w) // forming a cluster shows that the nodes accept each other's credentials
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		if err := c.Close(); err != nil {
+			t.Error(err)
+		}
+	}()
+	if !w.Messages { // a broker has declared its queue
+		if _, err := livetest.Definite(t, livetest.Once(t, c))("n1", bench.Op{Kind: bench.Write, Key: 1, Arg: 7}); err != nil {
+			t.Errorf("write with the secret: %v", err)
+		}
+	}
+	if ports == nil {
+		t.Fatal("the server declares no ports")
+	}
+	slices.Sort(ports)
+	for _, number := range slices.Compact(ports) {
+		switch p := portsOf(sys.Name)[number]; {
+		case p.login != nil:
+			if got := p.login(t, w.Site.Places()[0].Client, strconv.Itoa(number)); !strings.Contains(got, p.refusal) {
+				t.Errorf("port %d responds to a client without the secret with %q, want %q", number, got, p.refusal)
+			}
+		case p.exempt == "":
+			t.Errorf("protect port %d, and add it to portsOf", number)
+		}
+	}
+}
+
+// podServer runs the command line, the variables and the files of a pod, with the client of a run in pods.
+type podServer struct {
+	*etcdclient.Server
+	what kubernetes.Workload
+}
+
+func asInPods(sys *adapters.System, l adapters.Launch, w *host.World) (server.Server, error) {
+	what, err := sys.Pods(l.Settings, w)
+	if err != nil {
+		return nil, err
+	}
+	dial := func(ctx context.Context, address string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, "tcp", address)
+	}
+	s, err := sys.Join(adapters.Existing{Settings: l.Settings, Secret: l.Secret, Dial: dial})
+	if err != nil {
+		return nil, err
+	}
+	pods := podServer{s.(*etcdclient.Server), what}
+	pods.Binary = l.Binary
+	return pods, nil
+}
+
+func (s podServer) Processes(self int, all []host.Place, w *host.World) []host.Process {
+	p := host.Process{Name: "etcd", Files: s.what.Credentials(s.Secret, w.Nodes), Hosts: make(map[string]string), Ports: []int{s.what.Port, 2380, s.what.ReadyPort}}
+	for _, at := range all {
+		p.Hosts[at.Name] = at.Peer
+	}
+	expand := strings.NewReplacer("$(HOST)", all[self].Name, kubernetes.SecretDir+"/", "")
+	for _, arg := range s.what.Args(w.Nodes) {
+		p.Argv = append(p.Argv, expand.Replace(arg))
+	}
+	p.Argv[0] = s.Binary
+	return []host.Process{p.With(host.Override{Env: s.what.Env})}
+}
+
+// client runs a product's own client, with IP and PORT replaced in its arguments.
+func client(program string, args ...string) login {
+	return func(t *testing.T, ip, port string) string {
+		ctx, cancel := context.WithTimeout(t.Context(), livetest.Timeout)
+		defer cancel()
+		cmd := exec.CommandContext(ctx, testenv.Program(t, program))
+		for _, arg := range args {
+			cmd.Args = append(cmd.Args, strings.NewReplacer("IP", ip, "PORT", port).Replace(arg))
+		}
+		cmd.Env = []string{"PATH=" + os.Getenv("PATH")}
+		out, err := cmd.CombinedOutput()
+		return fmt.Sprint(string(out), err)
+	}
+}
+
+func get(scheme, path string) login {
+	return func(_ *testing.T, ip, port string) string {
+		c := http.Client{Timeout: livetest.Timeout, Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+		r, err := c.Get(scheme + "://" + net.JoinHostPort(ip, port) + path)
+		if err != nil {
+			return err.Error()
+		}
+		defer r.Body.Close()
+		return r.Status
+	}
+}
+
+// send sends a request, and reads until the server closes the connection.
+func send(request string) login {
+	return func(t *testing.T, ip, port string) string {
+		conn, err := net.Dial("tcp", net.JoinHostPort(ip, port))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		_ = conn.SetDeadline(time.Now().Add(livetest.Timeout))
+		_, _ = io.WriteString(conn, request) // only the response matters
+		got, err := io.ReadAll(conn)
+		return fmt.Sprint(string(got), err)
+	}
+}
+
+func natsLogin(_ *testing.T, ip, port string) string {
+	conn, err := natsgo.Connect("nats://"+net.JoinHostPort(ip, port), natsgo.Timeout(livetest.Timeout))
+	if err == nil {
+		conn.Close()
+	}
+	return fmt.Sprint(err)
+}
+
+func amqpLogin(_ *testing.T, ip, port string) string {
+	conn, err := amqp.Dial("amqp://" + net.JoinHostPort(ip, port))
+	if err == nil {
+		conn.Close()
+	}
+	return fmt.Sprint(err)
+}
+
+func mongoLogin(t *testing.T, ip, port string) string {
+	c, err := mongo.Connect(options.Client().SetHosts([]string{net.JoinHostPort(ip, port)}).SetDirect(true))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Disconnect(t.Context())
+	_, err = c.Database("nines").ListCollectionNames(t.Context(), bson.D{})
+	return fmt.Sprint(err)
+}
