@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"strconv"
-	"strings"
 
 	"nines/adapters"
 	"nines/adapters/host/endpoints"
@@ -76,8 +76,11 @@ func withoutLoad(flag, name string, loaded bool) []overrides.Change {
 	return nil
 }
 
-// setsLoad reports whether a --set argument changes the load.
-func setsLoad(set string) bool { return strings.HasPrefix(set, "load") }
+// volumeField matches a --set of the whole load, or of a field that says how many requests are sent.
+var volumeField = regexp.MustCompile(`^\s*load(\s*=|\.(rate|arrivals|sessions|ramp|burst|diurnal|schedule|knee)\b)`)
+
+// setsLoad reports whether a --set argument requests load. A timeout or a policy does not.
+func setsLoad(set string) bool { return volumeField.MatchString(set) }
 
 // PodFlags are the flags of a run whose nodes are pods.
 type PodFlags struct {
