@@ -1,6 +1,7 @@
 package adapters_test
 
 import (
+	"bufio"
 	"context"
 	"crypto/rand"
 	"crypto/tls"
@@ -16,19 +17,16 @@ import (
 	"testing"
 	"time"
 
-	natsgo "github.com/nats-io/nats.go"
-	amqp "github.com/rabbitmq/amqp091-go"
-	"go.mongodb.org/mongo-driver/v2/bson"
-	"go.mongodb.org/mongo-driver/v2/mongo"
-	"go.mongodb.org/mongo-driver/v2/mongo/options"
-
 	"nines/adapters"
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/internal/livetest"
+	"nines/adapters/internal/sysfile"
+	"nines/adapters/internal/wire"
 	"nines/adapters/server"
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/bench"
+	"nines/internal/base/sleep"
 	"nines/internal/test/nodetest"
 	"nines/internal/test/testenv"
 )
@@ -55,20 +53,20 @@ func portsOf(system string) map[int]port {
 		cli := port{login: client(system+"-cli", "-h", "IP", "-p", "PORT", "ping"), refusal: "NOAUTH"}
 		return map[int]port{6379: cli, 26379: cli}
 	case "nats":
-		connect := port{login: natsLogin, refusal: "Authorization Violation"}
-		return map[int]port{4222: connect, 6222: {login: send("CONNECT {}\r\nPING\r\n"), refusal: connect.refusal}, 8222: {exempt: readOnly}}
+		connect := port{login: send("CONNECT {}\r\nPING\r\n"), refusal: "Authorization Violation"}
+		return map[int]port{4222: connect, 6222: connect, 8222: {exempt: readOnly}}
 	case "mongodb":
-		return map[int]port{27017: {login: mongoLogin, refusal: "Unauthorized"}}
+		return map[int]port{27017: {login: query("mongodb", `{"listCollections": 1, "$db": "nines"}`), refusal: "Unauthorized"}}
 	case "galera":
 		return map[int]port{
 			3306: sql, 4567: {exempt: "a peer must send the secret as the cluster's name"},
-			4444: {exempt: "it is open only during a state transfer, which needs the secret"}, 4568: {exempt: "it is open only during an incremental transfer"},
+			4444: {exempt: "see wantTransferProtected"}, 4568: {exempt: "it is open only during an incremental transfer"},
 		}
 	case "mysql":
 		return map[int]port{3306: sql, 33061: {exempt: "only the members' addresses are allowed"}}
 	case "rabbitmq":
 		return map[int]port{
-			5672: {login: amqpLogin, refusal: "username or password"}, 15672: {login: get("http", "/api/overview"), refusal: "401"},
+			5672: {login: query("amqp", "declare"), refusal: "username or password"}, 15672: {login: get("http", "/api/overview"), refusal: "401"},
 			25672: {exempt: "the secret is Erlang's cookie"}, 4369: {exempt: readOnly}, 15692: {exempt: readOnly},
 		}
 	}
@@ -124,6 +122,9 @@ func wantProtected(t *testing.T, sys *adapters.System, binary string, inPods boo
 	if err != nil {
 		t.Fatal(err)
 	}
+	if sys.Name == "galera" {
+		defer wantTransferProtected(t, w.Site.Places())()
+	}
 	c, err := server.Start(s)(w) // forming a cluster shows that the nodes accept each other's credentials
 	if err != nil {
 		t.Fatal(err)
@@ -150,6 +151,36 @@ func wantProtected(t *testing.T, sys *adapters.System, binary string, inPods boo
 			}
 		case p.exempt == "":
 			t.Errorf("protect port %d, and add it to portsOf", number)
+		}
+	}
+}
+
+// wantTransferProtected tries the rsync daemon that each Galera node runs for some seconds while it joins.
+func wantTransferProtected(t *testing.T, all []host.Place) (end func()) {
+	ctx, cancel := context.WithCancel(t.Context())
+	responses := make(chan string, 1)
+	go func() {
+		defer close(responses)
+		for i := 0; sleep.For(ctx, 20*time.Millisecond); i++ {
+			conn, err := net.Dial("tcp", all[i%len(all)].ClientAt("4444"))
+			if err != nil {
+				continue
+			}
+			_ = conn.SetDeadline(time.Now().Add(livetest.Timeout))
+			_, _ = io.WriteString(conn, "@RSYNCD: 30.0\nrsync_sst\n") // only the response matters
+			lines := bufio.NewScanner(conn)
+			responded := lines.Scan() && lines.Scan() // the first line is the greeting
+			conn.Close()
+			if responded {
+				responses <- lines.Text()
+				return
+			}
+		}
+	}()
+	return func() {
+		cancel()
+		if got := <-responses; !strings.Contains(got, "AUTHREQD") {
+			t.Errorf("rsync responds to a client without the secret with %q", got)
 		}
 	}
 }
@@ -232,28 +263,16 @@ func send(request string) login {
 	}
 }
 
-func natsLogin(_ *testing.T, ip, port string) string {
-	conn, err := natsgo.Connect("nats://"+net.JoinHostPort(ip, port), natsgo.Timeout(livetest.Timeout))
-	if err == nil {
-		conn.Close()
+// query sends a statement through a protocol's official driver, with its default account.
+func query(protocol, statement string) login {
+	return func(t *testing.T, ip, _ string) string {
+		c, err := sysfile.NewClient(wire.Config{Protocol: protocol})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		ctx, cancel := context.WithTimeout(t.Context(), livetest.Timeout)
+		defer cancel()
+		return fmt.Sprint(c.Query(ctx, host.Place{Name: "n1", Client: ip}, statement))
 	}
-	return fmt.Sprint(err)
-}
-
-func amqpLogin(_ *testing.T, ip, port string) string {
-	conn, err := amqp.Dial("amqp://" + net.JoinHostPort(ip, port))
-	if err == nil {
-		conn.Close()
-	}
-	return fmt.Sprint(err)
-}
-
-func mongoLogin(t *testing.T, ip, port string) string {
-	c, err := mongo.Connect(options.Client().SetHosts([]string{net.JoinHostPort(ip, port)}).SetDirect(true))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Disconnect(t.Context())
-	_, err = c.Database("nines").ListCollectionNames(t.Context(), bson.D{})
-	return fmt.Sprint(err)
 }

@@ -16,7 +16,7 @@ start_timeout: 4m
 files:
   # As galera_recovery does in mariadb.service. Without its position, a crashed node needs a full state transfer.
   recover.sh: |
-    [ ! -s sst/secrets ] || export RSYNC="$(command -v rsync)" PATH="$PWD/sst:$PATH"
+    [ ! -s sst/secrets ] || export RSYNC="$(command -v rsync)" BASH_ENV="$PWD/sst/path"
     if [ -e data/grastate.dat ]; then
       log=$("$@" --wsrep-recover --disable-log-error 2>&1)
       status=$?
@@ -32,6 +32,7 @@ files:
     secrets=${0%/*}/secrets
     [ "$1" != --daemon ] || set -- "$@" --dparam=authusers=nines --dparam=secretsfile="$secrets"
     USER=nines RSYNC_PASSWORD=$(cut -d: -f2 "$secrets") exec "$RSYNC" "$@"
+  sst/path: PATH=${BASH_ENV%/*}:$PATH # mariadbd puts its own directory first on the PATH of its transfer script
   sst/secrets: "{{if .Remote}}nines:{{.Secret}}\n{{end}}"
   init.sql: |
     create user nines identified by '{{.Secret}}';
