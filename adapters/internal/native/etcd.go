@@ -11,7 +11,7 @@ import (
 // etcdControlled lists the flags that nines controls: identity, addresses, directories, TLS and logging.
 const etcdControlled patterns = `name data-dir wal-dir listen-* advertise-* initial-advertise-* initial-cluster* force-new-cluster
 	discovery* proxy* *-transport-security *-file auto-tls *-auto-tls *client-cert-auth *cert-allowed-* auth-token
-	logger log-output* *log-rotation* *distributed-tracing* host-whitelist`
+	logger log-output* *log-rotation* *distributed-tracing* host-whitelist *skip-client-san-verification`
 
 // Etcd returns the configuration format of etcd. The resolved overrides hold only arguments and
 // environment variables.

@@ -91,7 +91,7 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 	p.Name, p.Data = "etcd", []string{"data/member/wal/*.wal", "data/member/snap/*.snap", "data/member/snap/db"}
 	if c.Secret != "" {
 		p.Files = c.credentials(all)
-		p.Argv = append(append(p.Argv, tlsArgs("")...), "--"+skipPeerAddress(c.version))
+		p.Argv, p.Env = append(p.Argv, tlsArgs("")...), []string{skipPeerAddress(c.version) + "=true"}
 	}
 	return []host.Process{p.With(w.Override("etcd"))}
 }

@@ -56,14 +56,13 @@ func (c Config) Pods(w *host.World) kubernetes.Workload {
 
 var imageVersion = regexp.MustCompile(`:v?(3\.\d+)[^/:]*(@.*)?$`)
 
-// UseImage makes a workload run an image, whose tag should name the release. The option that depends on the release is
-// a variable, because etcd ignores an unknown one. It then also checks each peer's address against DNS.
+// UseImage makes a workload run an image, whose tag should name the release.
 func UseImage(what *kubernetes.Workload, image string) {
-	version := "v3.5." // 3.4 to 3.6 know the option by this release's name
+	version := ""
 	if m := imageVersion.FindStringSubmatch(image); m != nil {
 		version = "v" + m[1] + "."
 	}
-	env := map[string]string{"ETCD_" + strings.ToUpper(strings.ReplaceAll(skipPeerAddress(version), "-", "_")): "true"}
+	env := map[string]string{skipPeerAddress(version): "true"}
 	maps.Copy(env, what.Env)
 	what.Image, what.Env = image, env
 }

@@ -68,13 +68,16 @@ func tlsArgs(dir string) (args []string) {
 	return args
 }
 
-// skipPeerAddress returns the name of the flag with which a node accepts a peer's certificate from any address. A machine
-// with several addresses may use one that is not in the certificate, and DNS learns the address of a new pod late.
+// skipPeerAddress returns the variable with which a node accepts a peer's certificate from any address. A machine with
+// several addresses may use one that is not in the certificate, and DNS learns the address of a new pod late.
+//
+// Its name depends on the release, which an image may not reveal. A wrong flag would stop etcd, whereas a wrong
+// variable only leaves the check on. Release 3.6 knows both names.
 func skipPeerAddress(version string) string {
-	if strings.HasPrefix(version, "v3.4.") || strings.HasPrefix(version, "v3.5.") {
-		return "experimental-peer-skip-client-san-verification"
+	if version == "" || strings.HasPrefix(version, "v3.4.") || strings.HasPrefix(version, "v3.5.") {
+		return "ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION"
 	}
-	return "peer-skip-client-san-verification"
+	return "ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION"
 }
 
 // issue returns the CA, and a certificate with its key that is valid for clients and for servers at the places.
