@@ -169,7 +169,8 @@ func wantTransferProtected(t *testing.T, all []host.Place) (end func()) {
 			_ = conn.SetDeadline(time.Now().Add(livetest.Timeout))
 			_, _ = io.WriteString(conn, "@RSYNCD: 30.0\nrsync_sst\n") // only the response matters
 			lines := bufio.NewScanner(conn)
-			responded := lines.Scan() && lines.Scan() // the first line is the greeting
+			lines.Scan() // the greeting
+			responded := lines.Scan()
 			conn.Close()
 			if responded {
 				responses <- lines.Text()

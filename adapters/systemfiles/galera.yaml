@@ -16,7 +16,7 @@ start_timeout: 4m
 files:
   # As galera_recovery does in mariadb.service. Without its position, a crashed node needs a full state transfer.
   recover.sh: |
-    [ ! -s sst/secrets ] || export RSYNC="$(command -v rsync)" BASH_ENV="$PWD/sst/path"
+    [ ! -s rsync.secrets ] || export RSYNC="$(command -v rsync)" BASH_ENV="$PWD/rsync.env"
     if [ -e data/grastate.dat ]; then
       log=$("$@" --wsrep-recover --disable-log-error 2>&1)
       status=$?
@@ -27,13 +27,13 @@ files:
     fi
     exec "$@"
   # During a full state transfer, the joiner runs an rsync daemon that would let anyone write to its data directory.
-  sst/rsync: |
+  rsync: |
     #!/bin/sh
-    secrets=${0%/*}/secrets
+    secrets=${0%/*}/rsync.secrets
     [ "$1" != --daemon ] || set -- "$@" --dparam=authusers=nines --dparam=secretsfile="$secrets"
     USER=nines RSYNC_PASSWORD=$(cut -d: -f2 "$secrets") exec "$RSYNC" "$@"
-  sst/path: PATH=${BASH_ENV%/*}:$PATH # mariadbd puts its own directory first on the PATH of its transfer script
-  sst/secrets: "{{if .Remote}}nines:{{.Secret}}\n{{end}}"
+  rsync.env: PATH=${BASH_ENV%/*}:$PATH # mariadbd puts its own directory first on the PATH of its transfer script
+  rsync.secrets: "{{if .Remote}}nines:{{.Secret}}\n{{end}}"
   init.sql: |
     create user nines identified by '{{.Secret}}';
     grant all on nines.* to nines;
