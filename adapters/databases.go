@@ -69,6 +69,11 @@ func withExistingBroker(s System) System {
 	return s
 }
 
+// AcceptUnknownRole names the setting with which the client of an existing database writes to a server that may be a replica.
+const AcceptUnknownRole = "accept-unknown-role"
+
+var unknownRoleSetting = Setting{Name: AcceptUnknownRole, Default: "", About: "With true, nines writes to a server at the endpoints although it cannot tell whether that is a replica. --accept-unknown-role sets it"}
+
 var readsSetting = Setting{Name: "reads", Default: "", About: "Which node of an existing cluster serves reads: primary (the default) or any (may be stale)"}
 
 // withExistingDatabase adds the client of an existing cluster to a system.
@@ -76,7 +81,7 @@ func withExistingDatabase(s System, isolation string, join func(wire.Config) (*d
 	s.Caps |= chaos.CanRun
 	s.Footprint = footprint.Cost{Record: 100}
 	s.Asked = nil
-	for _, set := range []Setting{readsSetting, endpointsSetting, readOnlySetting} {
+	for _, set := range []Setting{readsSetting, endpointsSetting, readOnlySetting, unknownRoleSetting} {
 		if s.Asked = append(s.Asked, set.Name); !slices.ContainsFunc(s.Settings, func(has Setting) bool { return has.Name == set.Name }) {
 			s.Settings = append(s.Settings, set)
 		}
@@ -96,7 +101,7 @@ func withExistingDatabase(s System, isolation string, join func(wire.Config) (*d
 	s.driver.join = func(e Existing) (server.Server, error) {
 		return join(wire.Config{
 			Settings: e.Settings, Options: map[string]string{"reads": e.Settings["reads"]},
-			Existing: &wire.Existing{TLS: e.TLS, ReadOnly: e.readOnly(), Getenv: e.Getenv, Timeout: e.Timeout},
+			Existing: &wire.Existing{TLS: e.TLS, ReadOnly: e.readOnly(), AcceptUnknownRole: e.acceptsUnknownRole(), Getenv: e.Getenv, Timeout: e.Timeout},
 		})
 	}
 	return s

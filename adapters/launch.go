@@ -78,6 +78,8 @@ type Existing struct {
 
 func (e *Existing) readOnly() bool { return e.Settings[ReadOnly] == "true" }
 
+func (e *Existing) acceptsUnknownRole() bool { return e.Settings[AcceptUnknownRole] == "true" }
+
 // Launch returns the server for a cluster that nines starts.
 func (s *System) Launch(l Launch) (server.Server, error) {
 	if s.driver.launch == nil {

@@ -1,6 +1,8 @@
 package adapters
 
 import (
+	"slices"
+
 	"nines/adapters/host/endpoints"
 	"nines/adapters/internal/sysfile"
 	"nines/adapters/internal/wire"
@@ -15,9 +17,12 @@ func withExistingFile(s System, f *sysfile.File) System {
 	}
 	s.Settings = append(s.Settings, endpointsSetting, readOnlySetting)
 	s.Asked = append(f.ClientSettings(), endpointsSetting.Name, ReadOnly)
+	if slices.Contains([]string{"mysql", "mongodb", "postgres"}, f.Client.Protocol) {
+		s.Settings, s.Asked = append(s.Settings, unknownRoleSetting), append(s.Asked, AcceptUnknownRole)
+	}
 	s.Footprint = footprint.Cost{Record: 130, Revisions: f.Client.Protocol == "etcd"}
 	s.driver.join = func(e Existing) (server.Server, error) {
-		return f.Join(e.Settings, wire.Existing{TLS: e.TLS, ReadOnly: e.readOnly(), Getenv: e.Getenv, Timeout: e.Timeout})
+		return f.Join(e.Settings, wire.Existing{TLS: e.TLS, ReadOnly: e.readOnly(), AcceptUnknownRole: e.acceptsUnknownRole(), Getenv: e.Getenv, Timeout: e.Timeout})
 	}
 	prepare := s.Prepare
 	s.Prepare = func(set map[string]string) (Prepared, error) {

@@ -25,6 +25,10 @@ type Options struct {
 	Isolation    patroni.Isolation
 	ReadOnly     bool // create no table
 	ReplicaReads bool // standbys serve reads
+	// Started is true for a cluster that nines has started, in which a logical replica may be meant to get writes.
+	Started bool
+	// AcceptUnknownRole lets the client write to a database whose subscriptions it may not read.
+	AcceptUnknownRole bool
 }
 
 // Join returns the client of a primary and its standbys, with any failover mechanism.
@@ -39,7 +43,10 @@ func Join(o Options) *database.Existing {
 			return nil, err
 		}
 		cfg.DialFunc, cfg.ConnectTimeout = pgconn.DialFunc(dial), max(cfg.ConnectTimeout, o.LoginTimeout)
-		return &pool{conns: newConns(cfg, size, database.MaxIdle), address: at.ClientAt(patroni.Port), isolation: o.Isolation, products: products}, nil
+		return &pool{
+			conns: newConns(cfg, size, database.MaxIdle), address: at.ClientAt(patroni.Port), isolation: o.Isolation, products: products,
+			guarded: !o.Started && !o.ReadOnly, acceptUnknownRole: o.AcceptUnknownRole,
+		}, nil
 	}, database.Access{ReadOnly: o.ReadOnly, ReplicaReads: o.ReplicaReads, Noun: "table", Replica: "standby", Sharding: products})
 }
 
@@ -54,6 +61,9 @@ type pool struct {
 	address   string
 	isolation patroni.Isolation
 	products  *database.Products // nil for [Plain]
+
+	guarded           bool // a logical replica is not the primary
+	acceptUnknownRole bool
 }
 
 func newConns(cfg *pgx.ConnConfig, size int, maxIdle time.Duration) *connpool.Pool[*pgx.Conn] {
@@ -107,19 +117,51 @@ func (p *pool) Do(ctx context.Context, t database.Table, op *bench.Op) (bench.Re
 // Role implements [database.Pool]. A primary names itself, because it is meant to be the only one.
 // In CockroachDB, pg_is_in_recovery is always false (pkg/sql/sem/builtins/pg_builtins.go in cockroachdb/cockroach).
 func (p *pool) Role(ctx context.Context) (role database.Role, err error) {
-	err = p.with(ctx, func(c *pgx.Conn) error {
-		return c.QueryRow(ctx, `select not pg_is_in_recovery(), current_setting('transaction_read_only')::bool`).Scan(&role.Writable, &role.ReadOnlySession)
-	})
-	if err == nil && p.products != nil {
-		var product database.Product
-		product, err = p.products.Inspect(ctx, p.address, p)
-		role.Peer, role.Group = product.Peer, product.Group
+	var subscription string
+	ask := func(subscriptions string) error {
+		return p.with(ctx, func(c *pgx.Conn) error {
+			const query = `select not pg_is_in_recovery(), current_setting('transaction_read_only')::bool, `
+			return c.QueryRow(ctx, query+subscriptions).Scan(&role.Writable, &role.ReadOnlySession, &subscription)
+		})
+	}
+	var product database.Product
+	inspected := p.products == nil
+	if !inspected {
+		product, inspected = p.products.Known(p.address)
+	}
+	if !inspected {
+		if err = ask("''"); err == nil { // only a node that responds can be inspected
+			product, err = p.products.Inspect(ctx, p.address, p)
+		}
+	}
+	switch {
+	case err != nil:
+		return role, err
+	case p.guarded && product.Subscriptions == database.Readable:
+		err = ask(firstSubscription)
+	case inspected:
+		err = ask("''")
+	}
+	role.Peer, role.Group = product.Peer, product.Group
+	switch {
+	case !role.Writable:
+	case subscription != "":
+		role.Writable = false
+		role.Why = "its database replicates from another server through the subscription " + subscription +
+			" (connect to one that does not, such as postgres)"
+	case p.guarded && product.Subscriptions == database.Denied && !p.acceptUnknownRole:
+		role.Writable = false
+		role.Unknown = database.UnknownRole("grant the user SELECT (subdbid, subname, subenabled) on pg_subscription")
 	}
 	if role.Writable && !role.Peer {
 		role.Primary = p.address
 	}
 	return role, err
 }
+
+// firstSubscription selects an enabled subscription of the database, or "". A logical replica is not in recovery.
+const firstSubscription = `(select coalesce(min(subname::text), '') from pg_catalog.pg_subscription
+	where subenabled and subdbid = (select oid from pg_catalog.pg_database where datname = current_database()))`
 
 // Query implements [database.Pool]. The result has a line for each row, with tabs between the columns. Values
 // look as in psql, so a boolean is t or f.

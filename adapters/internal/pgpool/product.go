@@ -21,7 +21,14 @@ func detectProduct(query database.Query) (database.Product, error) {
 			"YugabyteDB divides its data into tablets, and the probes reach only those that hold their keys")
 		return database.Product{Peer: true, PartialView: why}, nil
 	}
-	return detectCitus(query)
+	p, err := detectCitus(query)
+	if err != nil || p.Group != "" { // Citus moves shards with subscriptions
+		return p, err
+	}
+	readable, err := query("select bool_and(has_column_privilege(attrelid, attnum, 'select')) from pg_catalog.pg_attribute " +
+		"where attrelid = to_regclass('pg_catalog.pg_subscription') and attname in ('subdbid', 'subname', 'subenabled')")
+	p.Subscriptions = map[string]database.Visibility{"t": database.Readable, "f": database.Denied}[readable]
+	return p, err
 }
 
 // describeCockroach counts the nodes only if that is neither denied nor audited. The table needs the role admin, and

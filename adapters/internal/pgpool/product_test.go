@@ -19,7 +19,7 @@ func TestDetectProduct(t *testing.T) {
 		peer    bool
 		partial string
 	}{
-		{answers{"version()": postgres, "citus.version": "\t0"}, false, ""},
+		{answers{"version()": postgres, "citus.version": "\t0", "pg_subscription": "t"}, false, ""},
 		{answers{"version()": postgres, "citus.version": "13.0.1\t0"}, false, "Citus"},
 		{answers{"version()": cockroach, "enabled_roles": "0"}, true, "CockroachDB"},
 		{answers{"version()": cockroach, "enabled_roles": "1", "gossip_liveness": "3"}, true, "CockroachDB"},

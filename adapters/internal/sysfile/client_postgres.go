@@ -38,9 +38,10 @@ func NewPostgresClient(c wire.Config) (*PostgresClient, error) {
 	}
 	keywords := map[string]string{"user": c.User, "dbname": c.Database, "sslmode": c.Options["sslmode"]}
 	getenv := os.Getenv
+	o.Started = c.Existing == nil
 	if c.Existing != nil {
 		getenv = pgpool.WithEndpoints(c.Existing.Getenv, c.Settings["endpoints"])
-		o.ReadOnly, o.LoginTimeout = c.Existing.ReadOnly, c.Existing.Timeout
+		o.ReadOnly, o.LoginTimeout, o.AcceptUnknownRole = c.Existing.ReadOnly, c.Existing.Timeout, c.Existing.AcceptUnknownRole
 	} else { // ignore PGUSER and the like, which are not meant for a cluster that nines starts
 		keywords = map[string]string{"user": cmp.Or(c.User, "postgres"), "dbname": cmp.Or(c.Database, "postgres"), "sslmode": cmp.Or(c.Options["sslmode"], "prefer")}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/host/endpoints"
 	"nines/bench"
 )
 
@@ -44,10 +45,21 @@ type Config struct {
 
 // Existing says how to access a cluster that nines did not start.
 type Existing struct {
-	TLS      bool                     // the endpoints have a scheme that implies TLS
-	ReadOnly bool                     // the client must create nothing
-	Getenv   func(name string) string // looks up credentials
-	Timeout  time.Duration            // the client timeout of a request; 0 for the default
+	TLS      bool // the endpoints have a scheme that implies TLS
+	ReadOnly bool // the client must create nothing
+	// AcceptUnknownRole lets the client write to a server that may be a replica.
+	AcceptUnknownRole bool
+	Getenv            func(name string) string // looks up credentials
+	Timeout           time.Duration            // the client timeout of a request; 0 for the default
+}
+
+// Endpoints returns the nodes of an existing cluster, or nil if they are pods.
+func (c *Config) Endpoints() []host.Place {
+	site, err := endpoints.Parse(c.Settings["endpoints"])
+	if err != nil {
+		return nil
+	}
+	return site.Places()
 }
 
 // LoginTimeout returns the limit on a whole login.

@@ -25,6 +25,7 @@ type Command struct {
 	Idle        cmdline.Duration `default:"10s" placeholder:"TIME" help:"How long data must go without a write to count as left behind. Default: 10s."`
 	DryRun      bool             `help:"List what would be removed. Change nothing."`
 	Force       bool             `help:"Also remove the data of watches and runs that are still running. They may then report lost writes."`
+	cmdline.RoleFlags
 }
 
 // Help returns the details for nines cleanup --help.
@@ -55,6 +56,9 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 		return exit.BadInput(err)
 	}
 	settings := sys.Effective(map[string]string{"endpoints": c.Endpoints})
+	if c.AcceptUnknownRole {
+		settings[adapters.AcceptUnknownRole] = "true"
+	}
 	client, err := contact.OpenWhole(ctx, &sys, adapters.Existing{Settings: settings, Getenv: get})
 	if err != nil {
 		return exit.BadInput(err)

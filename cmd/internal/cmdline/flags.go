@@ -15,6 +15,11 @@ import (
 	"nines/internal/run/assembly"
 )
 
+// RoleFlags are the flags of a command that writes to an existing database.
+type RoleFlags struct {
+	AcceptUnknownRole bool `group:"Existing cluster:" help:"Write to a MySQL, MongoDB or PostgreSQL server although the user's privileges do not show whether it is a replica. A write can stop the replication of a replica, or make it diverge."`
+}
+
 // ThresholdFlags turn the results of a command into a pass or a failure.
 type ThresholdFlags struct {
 	Threshold []string `sep:"none" placeholder:"EXPR" group:"Thresholds and CI:" help:"Exit with code 1 unless this holds in every trial and fault injection, such as 'write_downtime < 5s', 'error_rate < 1%' or 'lost_writes = 0' (see: nines list metrics). May be repeated."`

@@ -21,6 +21,7 @@ type endpointFlags struct {
 	Endpoints   string `type:"endpoints" placeholder:"URLS" group:"Existing cluster:" help:"Comma-separated addresses or a connection string of an existing cluster to measure. Faults are limited to your own commands, run(\"…\"), and pod faults with --selector. The cluster gets probes, and no other load unless you request it. May be repeated."`
 	ReadOnly    bool   `group:"Existing cluster:" help:"With --endpoints: send only read probes, and create nothing in the cluster."`
 	Credentials string `env:"NINES_CREDENTIALS" placeholder:"FILE" group:"Existing cluster:" help:"File of NAME=VALUE lines for --endpoints or --selector, read like environment variables, such as ETCDCTL_USER=USER:PASSWORD."`
+	cmdline.RoleFlags
 }
 
 // check validates both flags, and passes the path of the credentials file to trial processes through the
@@ -34,6 +35,9 @@ func (c *endpointFlags) check(systems []string) error {
 	}
 	if c.Endpoints == "" && c.ReadOnly {
 		return errors.New("--read-only is for an existing cluster: add --endpoints, or set read-only: true for the system in the scenario")
+	}
+	if c.Endpoints == "" && c.AcceptUnknownRole {
+		return errors.New("--accept-unknown-role is for an existing cluster: add --endpoints, or set accept-unknown-role: true for the system in the scenario")
 	}
 	if c.Endpoints == "" {
 		return nil
@@ -62,6 +66,10 @@ func (c *endpointFlags) changes(name string, loaded bool) []overrides.Change {
 	}, withoutLoad(flag, name, loaded)...)
 	if c.ReadOnly { // recorded as --set, because an override needs a value and --read-only takes none
 		const path = "systems[0]." + adapters.ReadOnly
+		all = append(all, overrides.Change{Flag: "--set", Path: path, Value: "true", Typed: path + "=true"})
+	}
+	if c.AcceptUnknownRole {
+		const path = "systems[0]." + adapters.AcceptUnknownRole
 		all = append(all, overrides.Change{Flag: "--set", Path: path, Value: "true", Typed: path + "=true"})
 	}
 	return all

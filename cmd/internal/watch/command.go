@@ -41,6 +41,7 @@ type Command struct {
 	FailOn []string `sep:"none" placeholder:"LIMIT" group:"Thresholds and CI:" help:"Older alternative to --threshold. Exit with code 1 if there was more than 'longest gap 5s', 'total gap 1m' or 'gaps 3', or unless a limit such as 'success_ratio > 0.999' holds. These bounds also apply to outages of only writes, reads or new connections, which the metric gap_max leaves out. May be repeated."`
 	Out    string   `placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/watch-TARGET-TIME."`
 	Live   bool     `group:"Output:" help:"Serve a live report on loopback while watching. The URL is printed at the start."`
+	cmdline.RoleFlags
 	cmdline.MetricsFlags
 	cmdline.Output
 
@@ -78,7 +79,8 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 		Method: c.Method, Headers: c.Header, Data: c.Data, ReadOnly: c.ReadOnly, Messages: c.Messages,
 		Rate: c.Rate, Load: c.Load, Lost: c.Lost, Least: time.Duration(c.Least), For: time.Duration(c.For), UntilOutage: c.UntilOutage, Wait: c.Wait,
 		Timeout: time.Duration(c.Timeout), Deadline: time.Duration(c.Deadline),
-		Control: c.Control, Credentials: c.Credentials, Out: c.Out, Metrics: c.Metrics, Live: c.Live, Mode: c.Output.Mode(),
+		AcceptUnknownRole: c.AcceptUnknownRole,
+		Control:           c.Control, Credentials: c.Credentials, Out: c.Out, Metrics: c.Metrics, Live: c.Live, Mode: c.Output.Mode(),
 	}
 	o := thresholdreport.Options{
 		Command: "nines watch", Thresholds: c.Threshold, FailOn: c.FailOn, Outages: Outages, JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet,

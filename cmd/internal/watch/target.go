@@ -44,6 +44,9 @@ func (c *Request) server(ctx context.Context, get func(string) string) (*target,
 	if c.ReadOnly {
 		set[adapters.ReadOnly] = "true"
 	}
+	if c.AcceptUnknownRole {
+		set[adapters.AcceptUnknownRole] = "true"
+	}
 	if _, err := sys.Prepare(set); err != nil {
 		return nil, err
 	}

@@ -64,6 +64,7 @@ type Request struct {
 	Timeout, Deadline    time.Duration
 	Least, For           time.Duration
 	Wait, UntilOutage    bool
+	AcceptUnknownRole    bool
 	Control, Credentials string
 	Out, Metrics         string
 	Live                 bool

@@ -14,6 +14,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/stored"
 	"nines/bench"
+	"nines/internal/existing/refusal"
 )
 
 // A Pool is the connections to one node. It connects on demand, and never sends a request twice. In
@@ -42,7 +43,12 @@ type Pool interface {
 
 // A Role is what a node reports about its part in replication.
 type Role struct {
+	// Writable is true for a primary. It is false for a server that replicates from another, even if that accepts writes.
 	Writable bool
+	// Why may say why a server that accepts writes is not the primary.
+	Why string
+	// Unknown is the result of [UnknownRole] if the server accepts writes, and may or may not be a replica.
+	Unknown error
 	// ReadOnlySession is true if a setting of the user or the database refuses writes, even on the primary.
 	ReadOnlySession bool
 	// ServerID distinguishes two writable servers from two addresses of one server. It is set if a
@@ -60,6 +66,13 @@ type Role struct {
 	Group string
 
 	remotePrimary bool // the node is the primary of a group that does not store the table
+	rival         bool // the node claims to be the primary, although another server still is
+}
+
+// UnknownRole returns the error for a server that may be a replica. fix says how to let nines find out.
+func UnknownRole(fix string) error {
+	return refusal.Unsuitable(fmt.Errorf("nines cannot tell whether this server is a replica, which a write could break: "+
+		"%s, use --read-only, or accept the risk with --accept-unknown-role", fix))
 }
 
 func (r Role) isDistributed() bool { return r.Peer || r.Group != "" }

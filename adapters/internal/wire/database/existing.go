@@ -43,6 +43,9 @@ type Access struct {
 	TLS func(host.Place) *tls.Config
 	// Sharding is nil if the product has no shards.
 	Sharding Sharding
+	// Endpoints, if not nil, are all asked for their roles before the first write, because the role of one may depend
+	// on the others.
+	Endpoints []host.Place
 }
 
 type tableState int
@@ -145,11 +148,11 @@ func (s *Existing) checkRole(ctx context.Context, n *node, home Pool, kind bench
 		return Role{}, err
 	}
 	defer release()
-	return s.askRole(ctx, n, home)
-}
-
-func (s *Existing) errReplica() error {
-	return reconnect.Mark(fmt.Errorf("it is a %s or read-only, and no other endpoint is the primary", s.Replica), reconnect.ErrReadOnly)
+	if role, err = s.askRole(ctx, n, home); err != nil || role.Writable {
+		return role, err
+	}
+	s.resolveUnknown(ctx)
+	return role, nil
 }
 
 func (s *Existing) send(ctx context.Context, to Pool, t Table, op *bench.Op, anyNode bool) (r bench.Reply, err error) {
@@ -169,7 +172,7 @@ func (s *Existing) send(ctx context.Context, to Pool, t Table, op *bench.Op, any
 		}
 		role, err := to.Role(ctx)
 		if err == nil && !role.Writable && !anyNode {
-			err = s.errReplica()
+			err = s.errNoPrimary(role)
 		}
 		return r, Rejected(err)
 	case anyNode:
@@ -195,10 +198,10 @@ func (s *Existing) primaryFor(_ *node, home Pool, role Role) (Pool, error) {
 	switch {
 	case role.Writable && (!found || role.ServerID == "" || role.ServerID == primary.role.ServerID):
 		return home, nil
-	case found: // use the newest primary, so that a former one that restarts as writable diverges no further
+	case found: // a former primary that restarts as writable must diverge no further
 		return primary.requests, nil
 	}
-	return nil, s.errReplica()
+	return nil, s.errNoPrimary(role)
 }
 
 // Prepare creates the table through a node, so that a trial that cannot create it fails at the start.

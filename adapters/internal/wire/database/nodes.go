@@ -38,6 +38,7 @@ type node struct {
 	term      uint64    // orders the claims to be the primary; higher is more recent
 	confirmed time.Time // when the node last reported its role; zero if the latest request failed
 	overdue   time.Time // when a request for the role timed out, if nothing else has put it in doubt; otherwise zero
+	asked     time.Time // when the first request for the role since the latest response was sent, or zero
 	foreign   bool      // the node lacked the table of its supposed peers
 }
 
@@ -105,11 +106,19 @@ func (s *nodes) onward(from *node, address string) (p Pool, err error) {
 
 // askRole asks a node for its role through one of its pools, and records the response.
 func (s *nodes) askRole(ctx context.Context, n *node, p Pool) (Role, error) {
+	s.mu.Lock()
+	if n.asked.IsZero() {
+		n.asked = time.Now()
+	}
+	s.mu.Unlock()
 	role, err := p.Role(ctx)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err == nil || ctx.Err() == nil {
+		n.asked = time.Time{}
+	}
 	s.chooseHomeGroup(role)
-	role = s.inHomeGroup(role)
+	role = s.behindPrimary(n, s.inHomeGroup(role))
 	switch {
 	case p != n.requests && p != n.status: // the pool has been replaced, and may lead to another server
 	case err != nil:
@@ -121,9 +130,32 @@ func (s *nodes) askRole(ctx context.Context, n *node, p Pool) (Role, error) {
 	default:
 		n.overdue = time.Time{}
 		n.role, n.confirmed = role, time.Now()
-		_, n.term = s.reigns.Says(n.Name, role.Writable)
+		if _, n.term = s.reigns.Says(n.Name, role.Writable); !role.Writable {
+			n.term = 0
+		}
 	}
 	return role, err
+}
+
+// behindPrimary returns a role as it applies while another server is still the primary. A former primary or a replica
+// may come back from a restart as writable, so the primary changes only when it is demoted or stops responding.
+// The caller holds s.mu.
+func (s *nodes) behindPrimary(n *node, role Role) Role {
+	if !role.Writable || role.ServerID == "" {
+		return role
+	}
+	for _, other := range s.byName {
+		if other.term > n.term && other.role.Writable && !other.role.Peer && other.role.ServerID != role.ServerID && other.responds() {
+			role.Writable, role.rival = false, true
+		}
+	}
+	return role
+}
+
+// responds is false once a request for the node's role has failed, or has been waiting for long. A request that its
+// sender has canceled says nothing. The caller holds nodes.mu.
+func (n *node) responds() bool {
+	return (!n.confirmed.IsZero() || !n.overdue.IsZero()) && (n.asked.IsZero() || time.Since(n.asked) < roleAge)
 }
 
 // roleAge is how long a primary's report of its role is trusted, unless it refuses a request.
@@ -153,6 +185,11 @@ func (s *nodes) learn(n *node, to Pool, kind bench.Kind, err error) {
 	defer s.mu.Unlock()
 	if errors.Is(err, reconnect.ErrReadOnly) {
 		n.forgetRole()
+		for _, target := range s.byName {
+			if target.requests == to {
+				target.forgetRole()
+			}
+		}
 	} else if err == nil && kind == bench.Write && to == n.requests && !n.overdue.IsZero() { // a slow primary
 		n.confirmed = time.Now()
 	}

@@ -1,9 +1,11 @@
 package database
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -11,6 +13,7 @@ import (
 
 	"nines/adapters/internal/connpool"
 	"nines/bench"
+	"nines/internal/existing/reconnect"
 	"nines/internal/existing/refusal"
 )
 
@@ -42,29 +45,77 @@ func (s *nodes) writableNodes() (all []node) {
 	return all
 }
 
-// checkOnePrimary returns an error if different servers accept writes. One of them may be a replica, and a
-// row that nines writes there can stop its replication.
-func (s *Existing) checkOnePrimary(ctx context.Context) error {
-	if primary, _ := s.primary(); primary.role.ServerID == "" && !s.anyRole(Role.isDistributed) {
-		return nil
-	}
+// survey asks all nodes whose latest role meets a condition for their roles. A node that is down has the zero role.
+func (s *Existing) survey(ctx context.Context, only func(Role) bool) map[string]Role {
 	ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
 	defer cancel()
-	places := s.places()
-	roles := make([]Role, len(places))
+	for _, at := range s.Endpoints {
+		_, _, _ = s.node(at) // its own requests report the error
+	}
+	roles := make(map[string]Role)
 	var all sync.WaitGroup
-	for i, at := range places {
-		if n, p, err := s.node(at); err == nil {
-			all.Go(func() { roles[i], _ = s.askRole(ctx, n, p.requests) }) // a node that is down gets no writes
+	s.mu.Lock()
+	for _, n := range s.byName {
+		if p := n.requests; only(n.role) {
+			all.Go(func() {
+				role, err := s.askRole(ctx, n, p)
+				s.mu.Lock()
+				defer s.mu.Unlock()
+				if err == nil {
+					roles[n.Name] = role
+				}
+			})
 		}
 	}
+	s.mu.Unlock()
 	all.Wait()
-	for i, a := range roles {
-		for j, b := range roles {
-			if a.Writable && b.Writable && a.ServerID != b.ServerID && places[i].Name < places[j].Name {
-				return fmt.Errorf("%s and %s both accept writes, and writing to a replica can stop its replication: "+
-					"set read_only on the replicas, list only the primary, or use --read-only", places[i].Name, places[j].Name)
-			}
+	return roles
+}
+
+func everyRole(Role) bool { return true }
+
+func (r Role) isUnknown() bool { return r.Unknown != nil }
+
+// resolveUnknown asks again for unknown roles once all nodes have been asked, because it may take the other nodes to
+// explain what one shows. It does nothing once the table exists.
+func (s *Existing) resolveUnknown(ctx context.Context) {
+	if done, _ := s.created(false); !done && s.anyRole(Role.isUnknown) {
+		s.survey(ctx, everyRole)
+		s.survey(ctx, Role.isUnknown)
+	}
+}
+
+// errNoPrimary says why a session at a node with this role has no primary. If a server may have been promoted, it
+// stops the measurement, which would otherwise count the refusal of nines as an outage.
+func (s *Existing) errNoPrimary(role Role) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, n := range s.byName {
+		switch {
+		case !n.role.isUnknown() || n.confirmed.IsZero():
+		case s.table == tableMissing:
+			return n.role.Unknown
+		default:
+			return reconnect.Mark(fmt.Errorf("%s accepts writes, but %w", n.Name, n.role.Unknown), bench.ErrFatal)
+		}
+	}
+	why := cmp.Or(role.Why, "it is a "+s.Replica+" or read-only")
+	return reconnect.Mark(errors.New(why+", and no other endpoint is the primary"), reconnect.ErrReadOnly)
+}
+
+// checkOnePrimary returns an error if different servers accept writes, and neither is known to be a replica. One of
+// them may be, and a row that nines writes there can stop its replication.
+func (s *Existing) checkOnePrimary(ctx context.Context) error {
+	if primary, _ := s.primary(); primary.role.ServerID == "" && s.Endpoints == nil && !s.anyRole(Role.isDistributed) {
+		return nil
+	}
+	roles := s.survey(ctx, everyRole)
+	names := slices.Sorted(maps.Keys(roles))
+	names = slices.DeleteFunc(names, func(name string) bool { return !roles[name].Writable && !roles[name].rival })
+	for _, name := range names {
+		if roles[name].ServerID != roles[names[0]].ServerID {
+			return fmt.Errorf("%s and %s both accept writes, and writing to a replica can stop its replication: "+
+				"set read_only on the replicas, list only the primary, or use --read-only", names[0], name)
 		}
 	}
 	return nil

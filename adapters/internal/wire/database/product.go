@@ -20,14 +20,25 @@ func (q Query) Unless(statement, result, why string) string {
 	return why
 }
 
-// A Product is what a node shows of a distributed database. It is zero for an ordinary server.
+// A Product is what a node shows of the kind of database that it belongs to.
 type Product struct {
 	PartialView string // why the one table of nines does not cover every shard, or ""
 	Peer        bool   // see [Role]
 	Group       string // see [Role]
 	// ShardedDatabases cannot hold the table of nines.
 	ShardedDatabases []string
+	// Subscriptions says whether the user sees if a PostgreSQL database is a logical replica.
+	Subscriptions Visibility
 }
+
+// A Visibility says whether the user may read something. The zero value means that the server does not have it.
+type Visibility int
+
+// The visibilities.
+const (
+	Readable Visibility = iota + 1
+	Denied
+)
 
 // Products finds out what each node is, because the endpoints need not belong together. All pools of a cluster share
 // it. It implements [Sharding].
@@ -47,14 +58,18 @@ type detection struct {
 	final    bool
 }
 
+// Known returns the best description of a node so far, and whether it is final.
+func (v *Products) Known(node string) (_ Product, final bool) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.nodes[node].Product, v.nodes[node].final
+}
+
 // Inspect describes a node that has just responded, and queries it unless the answer is known. It fails only if ctx
 // ends, because a server that only speaks the protocol may never understand the queries.
 func (v *Products) Inspect(ctx context.Context, node string, p Pool) (Product, error) {
-	v.mu.Lock()
-	known := v.nodes[node]
-	v.mu.Unlock()
-	if known.final {
-		return known.Product, nil
+	if known, final := v.Known(node); final {
+		return known, nil
 	}
 	found, err := v.Detect(func(statement string) (string, error) { return p.Query(ctx, statement) })
 	if err != nil && ctx.Err() != nil { // a slow node must not pass for an ordinary server

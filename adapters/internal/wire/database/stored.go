@@ -1,6 +1,7 @@
 package database
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,7 +41,11 @@ func (s *Existing) writable(ctx context.Context, at host.Place) (Pool, Role, err
 		return nil, Role{}, err
 	}
 	role, err := s.askRole(ctx, n, p.requests)
-	if err != nil {
+	if role.isUnknown() {
+		s.resolveUnknown(ctx)
+		role, err = s.askRole(ctx, n, p.requests)
+	}
+	if err = cmp.Or(err, role.Unknown); err != nil {
 		return nil, role, err
 	}
 	primary, _ := s.primary()
@@ -58,7 +63,10 @@ var errNotPrimary = errors.New("it is not the primary")
 // Stored lists the tables that any watch or trial has in the database. It leaves out a table with a key
 // that nines cannot have written.
 func (s *Existing) Stored(ctx context.Context, at host.Place) (all []footprint.Data, err error) {
-	p, _, err := s.writable(ctx, at)
+	p, role, err := s.writable(ctx, at)
+	if err == nil && !role.isDistributed() {
+		err = s.checkOnePrimary(ctx)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -28,15 +28,64 @@ func (p *pool) Role(ctx context.Context) (database.Role, error) {
 		Primary      string `bson:"primary"`
 		Message      string `bson:"msg"`
 		ConfigServer int    `bson:"configsvr"`
+		Set          string `bson:"setName"`
+		Topology     struct {
+			Process bson.ObjectID `bson:"processId"`
+		} `bson:"topologyVersion"`
 	}
+	var role database.Role
 	err := p.with(ctx, func(ctx context.Context, c *mongo.Client) error {
 		if err := run(ctx, c, "admin", "hello", 1).Decode(&hello); err != nil {
 			return err
 		}
-		return p.cluster.identify(ctx, c, hello.Message == "isdbgrid", hello.ConfigServer != 0)
+		role = database.Role{Writable: hello.Writable, NamesPrimary: true, Primary: hello.Primary}
+		isRouter := hello.Message == "isdbgrid"
+		if hello.Writable && hello.Set == "" && !isRouter && p.cluster.existing {
+			role.ServerID = hello.Topology.Process.Hex()
+			if err := p.judgeStandalone(ctx, c, &role); err != nil {
+				return err
+			}
+		}
+		return p.cluster.identify(ctx, c, isRouter, hello.ConfigServer != 0)
 	})
-	return database.Role{Writable: hello.Writable, NamesPrimary: true, Primary: hello.Primary}, err
+	return role, err
 }
+
+// judgeStandalone corrects the role of a server that runs without a replica set. A member that is restarted in that way
+// for maintenance accepts writes, which bypass the oplog, so that it differs from the other members for good. Only the
+// stored configuration of its replica set tells it from an ordinary server.
+func (p *pool) judgeStandalone(ctx context.Context, c *mongo.Client, role *database.Role) error {
+	if p.cluster.readOnly {
+		return nil
+	}
+	member, known := p.cluster.standalones.Load(role.ServerID)
+	if !known {
+		const db, name = "local", "system.replset"
+		r, err := p.cluster.rightsOf(ctx, c)
+		if err != nil && !isRefusal(err) {
+			return err
+		}
+		if err == nil && !r.onSystemCollection(db, name, "find") {
+			if !p.cluster.acceptUnknownRole {
+				role.Writable = false
+				role.Unknown = database.UnknownRole("grant the user find on local.system.replset, as the role clusterMonitor does")
+			}
+			return nil
+		}
+		err = local(c, db, name).FindOne(ctx, bson.M{}).Err()
+		if hasCode(err, codeUnauthorized) || err != nil && !errors.Is(err, mongo.ErrNoDocuments) && !isRefusal(err) {
+			return err
+		}
+		member = err == nil
+		p.cluster.standalones.Store(role.ServerID, member)
+	}
+	if member == true {
+		role.Writable, role.Why = false, errStandalone.Error()
+	}
+	return nil
+}
+
+var errStandalone = errors.New("it is a member of a replica set that runs as a standalone server")
 
 // Query implements [database.Pool]. The command and its result are Extended JSON. The command runs in the
 // database that its field $db names, or else in admin.

@@ -27,8 +27,9 @@ const (
 
 // A cluster is what all pools know about the sharding of their nodes. It implements database.Sharding.
 type cluster struct {
-	existing bool
-	readOnly bool
+	existing          bool
+	readOnly          bool
+	acceptUnknownRole bool
 
 	// unprepared is the map of a router until the collection has been sharded, or that has been given up.
 	unprepared *shard.Map
@@ -37,13 +38,15 @@ type cluster struct {
 	keys  string
 	nodes int
 
-	identified atomic.Bool
-	nodeKind   atomic.Int32
-	rights     atomic.Pointer[rights]
-	homes      sync.Map // *home by table
-	current    atomic.Pointer[shard.Map]
-	counting   sync.Once
-	only       atomic.Pointer[onlyShard] // nil unless it takes the place of a sharded collection
+	identified  atomic.Bool
+	nodeKind    atomic.Int32
+	rights      atomic.Pointer[rights]
+	replicated  atomic.Bool // a node has been a member of a replica set
+	standalones sync.Map    // whether a standalone server has the data of such a member, by the ID of its process
+	homes       sync.Map    // *home by table
+	current     atomic.Pointer[shard.Map]
+	counting    sync.Once
+	only        atomic.Pointer[onlyShard] // nil unless it takes the place of a sharded collection
 
 	mu        sync.Mutex // orders the changes of current, and guards the rest
 	chunks    []chunk
@@ -52,9 +55,10 @@ type cluster struct {
 
 func newCluster(access *wire.Existing) *cluster {
 	return &cluster{
-		existing:   access != nil,
-		readOnly:   access != nil && access.ReadOnly,
-		unprepared: partialMap("nines could not yet spread a collection over the shards: start it while all shards are up"),
+		existing:          access != nil,
+		readOnly:          access != nil && access.ReadOnly,
+		acceptUnknownRole: access != nil && access.AcceptUnknownRole,
+		unprepared:        partialMap("nines could not yet spread a collection over the shards: start it while all shards are up"),
 	}
 }
 

@@ -83,10 +83,7 @@ func Join(c wire.Config) (*database.Existing, error) {
 	}
 	secure := c.Existing.TLS || certificates.RootCAs != nil || certificates.Certificates != nil
 	c.User, c.Password = cmp.Or(get(variablePrefix+"USER"), c.User), cmp.Or(get(variablePrefix+"PASSWORD"), c.Password)
-	var seeds int
-	if site, err := endpoints.Parse(c.Settings["endpoints"]); err == nil { // pods have no endpoints
-		seeds = len(site.Places())
-	}
+	seeds := len(c.Endpoints())
 	shared := newCluster(c.Existing)
 	var (
 		mu      sync.Mutex
@@ -208,6 +205,11 @@ func (c *config) addTLS(certificates *tls.Config) {
 func (c *config) check(node event.ServerDescription) error {
 	if want := c.given.ReplicaSet; want != nil && *want != node.SetName {
 		return fmt.Errorf("the node's replica set is %q, not %q", node.SetName, *want)
+	}
+	if node.SetName != "" {
+		c.cluster.replicated.Store(true)
+	} else if node.Kind == standaloneKind && c.cluster.existing && c.cluster.replicated.Load() {
+		return errStandalone // before any request of this connection, and whatever the user may read
 	}
 	if c.seeds > 0 && !c.checked.Load() && len(node.Hosts) > c.seeds {
 		return refusal.Unsuitable(fmt.Errorf("any of %s can become the primary, and nines connects only to the hosts that you name: "+

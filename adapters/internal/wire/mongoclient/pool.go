@@ -103,8 +103,11 @@ type member struct{ *topology.Topology }
 
 func (member) Kind() description.TopologyKind { return description.TopologyKindReplicaSet }
 
-// unknownKind is the kind of a server that the driver does not send requests to.
-const unknownKind = "Unknown"
+// The driver's kinds of servers.
+const (
+	unknownKind    = "Unknown" // the driver sends it no requests
+	standaloneKind = "Standalone"
+)
 
 var errStateChanged = errors.New("the connection was lost, or the node has changed its state")
 

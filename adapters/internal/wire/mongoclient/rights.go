@@ -54,6 +54,13 @@ func (r *rights) onCluster(action string) bool {
 	return r.allow(action, func(on resource) bool { return on.Cluster })
 }
 
+// onSystemCollection reports whether the user may perform an action on a collection that no privilege on its database covers.
+func (r *rights) onSystemCollection(db, name, action string) bool {
+	return r.allow(action, func(on resource) bool {
+		return on.Database != nil && on.Collection != nil && (*on.Database == db || *on.Database == "") && *on.Collection == name
+	})
+}
+
 // onDatabase reports whether the user may perform all actions on every collection of an ordinary database.
 func (r *rights) onDatabase(db string, actions ...string) bool {
 	covers := func(on resource) bool {

@@ -79,7 +79,7 @@ func Join(c wire.Config) (*database.Existing, error) {
 		return nil, err
 	}
 	secure := c.Existing.TLS || certificates.RootCAs != nil || certificates.Certificates != nil
-	guard := new(guard)
+	guard := newGuard(c.Existing.AcceptUnknownRole || c.Existing.ReadOnly)
 	products := &database.Products{Detect: detectProduct}
 	return database.NewExisting(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
 		cfg, err := parse(at.ConnString, c)
@@ -102,7 +102,7 @@ func Join(c wire.Config) (*database.Existing, error) {
 			setDefault(cfg, name, "10")
 		}
 		return newPool(cfg, address, dial, size, &pool{guard: guard, node: at.Name, products: products})
-	}, database.Access{ReadOnly: c.Existing.ReadOnly, ReplicaReads: replicaReads, Noun: "table", Sharding: products}), nil
+	}, database.Access{ReadOnly: c.Existing.ReadOnly, ReplicaReads: replicaReads, Noun: "table", Sharding: products, Endpoints: c.Endpoints()}), nil
 }
 
 // setTLS applies the certificates to cfg. Without a tls parameter the server is verified if secure is set,

@@ -19,7 +19,9 @@ const (
 	errNoDatabase      = 1046 // ER_NO_DB_ERROR
 	errNotReady        = 1047 // ER_UNKNOWN_COM_ERROR: a Galera node outside the primary component
 	errDuplicate       = 1062 // ER_DUP_ENTRY
+	errSyntax          = 1064 // ER_PARSE_ERROR
 	errTableFull       = 1114 // ER_RECORD_FILE_FULL
+	errFunctionFailed  = 1123 // ER_CANT_INITIALIZE_UDF
 	errTableDenied     = 1142 // ER_TABLEACCESS_DENIED_ERROR
 	errNoTable         = 1146 // ER_NO_SUCH_TABLE
 	errUnknownVariable = 1193 // ER_UNKNOWN_SYSTEM_VARIABLE
@@ -28,6 +30,7 @@ const (
 	errReadOnlyOption  = 1290 // ER_OPTION_PREVENTS_STATEMENT
 	errReadOnlyTxn     = 1792 // ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION
 	errReadOnlyMode    = 1836 // ER_READ_ONLY_MODE
+	errSeveralChannels = 3079 // ER_REPLICA_MULTIPLE_CHANNELS_CMD
 
 	// TiDB's own, from error-codes.md in pingcap/docs. Its timeouts, 9001 to 9005, leave the outcome unknown.
 	errWriteConflict = 9007

@@ -19,7 +19,7 @@ import (
 // A pool implements [database.Pool].
 type pool struct {
 	db       *sql.DB // opens and closes the connections, and keeps none
-	conns    *connpool.Pool[*sql.Conn]
+	conns    *connpool.Pool[*conn]
 	schema   string // the database of the tables, if the connections select none
 	guard    *guard // set for an existing cluster
 	node     string
@@ -52,14 +52,18 @@ func (p *pool) open(c driver.Connector, size int) {
 	if p.guard != nil { // the application of an existing cluster needs its share of max_connections
 		maxIdle = database.MaxIdle
 	}
-	p.conns = connpool.New(connpool.Config[*sql.Conn]{
-		Size: size, MaxIdle: maxIdle, Open: p.db.Conn, Usable: usable,
-		Close: func(c *sql.Conn) { _ = c.Close() }, // an error means that it was already broken
+	p.conns = connpool.New(connpool.Config[*conn]{
+		Size: size, MaxIdle: maxIdle, Usable: usable,
+		Open: func(ctx context.Context) (*conn, error) {
+			c, err := p.db.Conn(ctx)
+			return &conn{Conn: c}, err
+		},
+		Close: func(c *conn) { _ = c.Close() }, // an error means that it was already broken
 	})
 }
 
 // usable makes the check with which [sql.DB] reuses a connection. It sends nothing.
-func usable(c *sql.Conn) bool {
+func usable(c *conn) bool {
 	return c.Raw(func(conn any) error { return conn.(driver.SessionResetter).ResetSession(context.Background()) }) == nil
 }
 
@@ -114,7 +118,7 @@ func (l *lastError) Print(values ...any) {
 
 // with invokes the callback with one connection, because [sql.DB] may retry a statement and [sql.Conn]
 // never does.
-func (p *pool) with(ctx context.Context, use func(*sql.Conn) error) error {
+func (p *pool) with(ctx context.Context, use func(*conn) error) error {
 	c, err := p.conns.Acquire(ctx)
 	if err != nil {
 		return database.Rejected(explain(err))
@@ -125,33 +129,39 @@ func (p *pool) with(ctx context.Context, use func(*sql.Conn) error) error {
 
 // Role implements [database.Pool].
 func (p *pool) Role(ctx context.Context) (role database.Role, err error) {
-	err = p.with(ctx, func(c *sql.Conn) error {
-		role, err = queryRole(ctx, c)
+	_, known := p.products.Known(p.node)
+	ask := func(c *conn) error {
+		role, err = p.roleOf(ctx, c)
 		return err
-	})
-	if err != nil {
+	}
+	if known {
+		err = p.with(ctx, ask)
 		return role, err
 	}
-	product, err := p.products.Inspect(ctx, p.node, p)
-	if err != nil || p.guard == nil {
+	if err := p.with(ctx, func(*conn) error { return nil }); err != nil { // only a node that responds can be inspected
 		return role, err
 	}
-	role.Peer = product.Peer
-	multiPrimary := product.Peer
-	if !product.Peer && p.guard.replication.Load() != singlePrimary {
-		err = p.with(ctx, func(c *sql.Conn) error {
-			multiPrimary, err = p.guard.multiPrimary(ctx, c)
-			return err
-		})
+	if _, err = p.products.Inspect(ctx, p.node, p); err == nil {
+		err = p.with(ctx, ask)
 	}
-	if multiPrimary {
-		role.ServerID = ""
+	return role, err
+}
+
+// roleOf returns the role of the server of a connection.
+func (p *pool) roleOf(ctx context.Context, c *conn) (database.Role, error) {
+	product, _ := p.products.Known(p.node)
+	if p.guard != nil && !product.Peer {
+		return p.guard.role(ctx, c)
+	}
+	role, err := queryRole(ctx, c)
+	if p.guard != nil {
+		role.Peer, role.ServerID = true, ""
 	}
 	return role, err
 }
 
 // queryRole asks whether a server is writable.
-func queryRole(ctx context.Context, c *sql.Conn) (role database.Role, err error) {
+func queryRole(ctx context.Context, c *conn) (role database.Role, err error) {
 	var flags readOnlyFlags
 	err = c.QueryRowContext(ctx, "select "+readOnlyColumns+", concat(@@server_id, ' ', @@hostname, ':', @@port)").Scan(&flags.server, &flags.engine, &role.ServerID)
 	role.Writable = flags.writable()
@@ -184,24 +194,29 @@ func (p *pool) Query(ctx context.Context, query string) (string, error) {
 
 // eachRow visits the rows of a query's result until visit returns false.
 func (p *pool) eachRow(ctx context.Context, query string, visit func([]sql.RawBytes) bool) error {
-	return p.with(ctx, func(c *sql.Conn) error {
-		rows, err := c.QueryContext(ctx, query)
-		if err != nil {
-			return err
-		}
-		defer rows.Close()
-		names, err := rows.Columns()
-		columns, into := make([]sql.RawBytes, len(names)), make([]any, len(names))
-		for i := range columns {
-			into[i] = &columns[i]
-		}
-		for err == nil && rows.Next() {
-			if err = rows.Scan(into...); err == nil && !visit(columns) {
-				return nil
-			}
-		}
-		return errors.Join(err, rows.Err())
+	return p.with(ctx, func(c *conn) error {
+		return c.eachRow(ctx, query, func(_ []string, row []sql.RawBytes) bool { return visit(row) })
 	})
+}
+
+// eachRow is [pool.eachRow] for one connection. It also passes the names of the columns.
+func (c *conn) eachRow(ctx context.Context, query string, visit func(names []string, row []sql.RawBytes) bool) error {
+	rows, err := c.QueryContext(ctx, query)
+	if err != nil {
+		return err
+	}
+	defer rows.Close()
+	names, err := rows.Columns()
+	columns, into := make([]sql.RawBytes, len(names)), make([]any, len(names))
+	for i := range columns {
+		into[i] = &columns[i]
+	}
+	for err == nil && rows.Next() {
+		if err = rows.Scan(into...); err == nil && !visit(names, columns) {
+			return nil
+		}
+	}
+	return errors.Join(err, rows.Err())
 }
 
 // Close implements [database.Pool].

@@ -28,10 +28,10 @@ func (p *pool) nameOf(table string) string {
 	return quote(p.schema) + "." + quote(table)
 }
 
-// define runs a DDL statement, if the server is still writable.
+// define runs a DDL statement, if the server is still the primary.
 func (p *pool) define(ctx context.Context, statement string) error {
-	return p.with(ctx, func(c *sql.Conn) error {
-		if err := p.guard.checkWritable(ctx, c); err != nil {
+	return p.with(ctx, func(c *conn) error {
+		if err := p.checkPrimary(ctx, c); err != nil {
 			return err
 		}
 		_, err := c.ExecContext(ctx, statement)
@@ -89,14 +89,17 @@ func (p *pool) Rows(ctx context.Context, table string, visit func(string, databa
 
 // Do implements [database.Pool].
 func (p *pool) Do(ctx context.Context, t database.Table, op *bench.Op) (r bench.Reply, err error) {
-	err = p.with(ctx, func(c *sql.Conn) error {
-		s := statements{c, t, p.nameOf(t.Name)}
+	err = p.with(ctx, func(c *conn) error {
+		s := statements{c.Conn, t, p.nameOf(t.Name)}
 		if op.Kind == bench.Read {
 			row, err := s.get(ctx, op.Key, t.ReplicaReads)
 			r.Value = row.ValueID()
 			return classify(err)
 		}
 		if err := p.guard.admit(ctx, c, t.Name); err != nil {
+			return database.Rejected(err)
+		}
+		if err := p.checkPrimary(ctx, c); err != nil {
 			return database.Rejected(err)
 		}
 		r, err = s.change(ctx, op)

@@ -62,7 +62,7 @@ func New(c wire.Config) (wire.Client, error) {
 	}
 	access.User, access.Password = cmp.Or(access.User, c.User), cmp.Or(access.Password, c.Password)
 	cluster := redisclient.NewThere(redis.Config{Wait: int(wait)}, access)
-	if c.Existing != nil {
+	if cluster.Started = c.Existing == nil; !cluster.Started {
 		cluster.ReadOnly, cluster.Timeout = c.Existing.ReadOnly, c.Existing.Timeout
 	}
 	client := &Client{config: c, cluster: cluster}

@@ -26,6 +26,8 @@ type There struct {
 	patroni.Config
 	ReadOnly bool          // create no table
 	Timeout  time.Duration // raises the connect timeout to this value, if it is longer than the default of 10 s
+	// AcceptUnknownRole lets the sessions write to a database that may be a logical replica.
+	AcceptUnknownRole bool
 
 	cluster func() *database.Existing
 	wrapper
@@ -41,6 +43,7 @@ func NewThere(c patroni.Config, get func(name string) string) *There {
 	s.cluster = sync.OnceValue(func() *database.Existing {
 		return pgpool.Join(pgpool.Options{
 			Getenv: get, LoginTimeout: s.Timeout, Isolation: s.Isolation, ReadOnly: s.ReadOnly, ReplicaReads: s.Reads == patroni.OfAny,
+			AcceptUnknownRole: s.AcceptUnknownRole,
 		})
 	})
 	s.wrapper = clientfuncs.Lazy(func() clientfuncs.Funcs { return clientfuncs.Of(s.cluster()) })

@@ -34,6 +34,8 @@ type There struct {
 	Sharded bool
 	// Timeout raises the request timeout to this value, if it is longer than the default of 10 s.
 	Timeout time.Duration
+	// Started is true for a cluster that nines has started. Its writes do not ask for the server's role first.
+	Started bool
 
 	access    redis.Access
 	reigns    route.Reigns
@@ -50,13 +52,14 @@ type There struct {
 	mu    sync.Mutex
 	pools map[string]*pool  // by node name
 	modes map[string]string // the mode of each node that has been identified
+	polls map[string]poll   // by node name
 	wrote map[string]int    // the keys that may exist, and how many writes may have created each
 }
 
 // NewThere returns an adapter for an existing Redis. It uses only the client settings of c.
 func NewThere(c redis.Config, a redis.Access) *There {
 	silenceLibrary()
-	return &There{Config: c, access: a, pools: make(map[string]*pool), modes: make(map[string]string), wrote: make(map[string]int)}
+	return &There{Config: c, access: a, pools: make(map[string]*pool), modes: make(map[string]string), polls: make(map[string]poll), wrote: make(map[string]int)}
 }
 
 // connections limits the connections per node, to leave enough for other clients.
@@ -105,7 +108,7 @@ func (s *There) clientFor(ctx context.Context, at host.Place) (*goredis.Client, 
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", err, bench.ErrRejected)
 	}
-	if r == master || s.ReadOnly && !s.reigns.HadLeader() {
+	if r == master && !s.isStray(at.Name) || s.ReadOnly && !s.reigns.HadLeader() {
 		return home, nil
 	}
 	s.mu.Lock()
@@ -158,11 +161,31 @@ func (s *There) Status(ctx context.Context, at host.Place) (bench.Status, error)
 			return s.Status(ctx, at)
 		}
 	}
+	leads := err == nil && id.role == master && !s.isStray(at.Name)
+	s.mu.Lock()
+	away := errors.Is(err, bench.ErrRejected) || s.polls[at.Name].away && (err != nil || id.role == master && !leads)
+	s.polls[at.Name] = poll{failed: err != nil, away: away}
+	s.mu.Unlock()
 	if err != nil {
 		return bench.Status{}, err
 	}
-	leader, term := s.reigns.Says(at.Name, id.role == master)
+	leader, term := s.reigns.Says(at.Name, leads)
 	return bench.Status{Up: true, Leader: leader, Term: term}, nil
+}
+
+// A poll is the result of the latest status requests to a node.
+type poll struct {
+	failed bool
+	away   bool // the node has accepted no connection, and has not been a replica or the master since
+}
+
+// isStray reports whether a node that claims to be the master has been away, while another node has remained the master. A
+// restart undoes REPLICAOF, and a replaced master comes back as a master, so such a claim is not a failover.
+func (s *There) isStray(node string) bool {
+	current := s.reigns.Newest()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return !s.Started && s.polls[node].away && current != "" && current != node && !s.polls[current].failed
 }
 
 // Command sends a command to one node, and returns its reply as go-redis decodes it.
@@ -196,8 +219,8 @@ func (s *There) Clean(ctx context.Context, at host.Place, _ string) (left []stri
 	}
 	c := s.client(at)
 	r, err := role(ctx, c)
-	if err == nil && r != master {
-		err = errors.New("it is a replica")
+	if err == nil && (r != master || s.isStray(at.Name)) {
+		err = errReplica
 	}
 	if err != nil {
 		return sample(keys), fmt.Errorf("remove keys through node %s: %w", at.Name, err)

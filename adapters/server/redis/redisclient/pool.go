@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -22,13 +23,18 @@ type pool struct {
 	conns  *connpool.Pool[*conn]
 	closed context.Context
 	cancel context.CancelFunc
+
+	// masterOnly makes each write ask for the server's role first, on its own connection. A replica with
+	// replica-read-only no would accept the write, and keep it to itself.
+	masterOnly bool
 }
 
 // A conn is an established connection.
 type conn struct {
-	client *goredis.Client // has only this connection, and never opens another
-	socket net.Conn
-	detach func() bool // keeps the end of the pool from closing the socket
+	client  *goredis.Client // has only this connection, and never opens another
+	socket  net.Conn
+	hasRole bool        // the server has HELLO, which tells its role
+	detach  func() bool // keeps the end of the pool from closing the socket
 }
 
 // maxIdle is how long a pool keeps a connection that the requests no longer need.
@@ -73,7 +79,9 @@ func (p *pool) logIn(ctx context.Context, o goredis.Options) (*conn, error) {
 	c := &conn{client: newClient(&o), socket: socket}
 	c.detach = context.AfterFunc(p.closed, func() { _ = socket.Close() }) // go-redis ignores a canceled context
 	// Only a command makes go-redis log in. HELLO needs no permission, and a server that lacks it responds with an error.
-	err = c.client.Do(ctx, "hello", 3).Err()
+	hello := c.client.Do(ctx, "hello", 3)
+	err = hello.Err()
+	_, c.hasRole = parseHello(hello.Val())
 	if err == nil || loggedIn && isErrorReply(err) {
 		return c, nil
 	}
@@ -109,14 +117,39 @@ func (c *conn) close() {
 	_ = c.socket.Close()
 }
 
-// with invokes the callback with the client of one connection.
-func (p *pool) with(ctx context.Context, use func(*goredis.Client) error) error {
+// checkMaster returns an error if the server is a replica.
+func (c *conn) checkMaster(ctx context.Context) error {
+	if !c.hasRole {
+		return nil
+	}
+	r, err := role(ctx, c.client)
+	if err == nil && r != master {
+		err = errReplica
+	}
+	return err
+}
+
+// changesKeys reports whether a command is a write or a deletion of nines.
+func changesKeys(command goredis.Cmder) bool {
+	_, isWrite := command.(*write)
+	return isWrite || command.Name() == "del"
+}
+
+// with invokes the callback, which sends the commands, with the client of one connection.
+func (p *pool) with(ctx context.Context, use func(*goredis.Client) error, commands ...goredis.Cmder) error {
 	for {
 		c, err := p.conns.Acquire(ctx)
 		if err != nil {
 			return unsent(err)
 		}
-		err = use(c.client)
+		if p.masterOnly && slices.ContainsFunc(commands, changesKeys) {
+			err = c.checkMaster(ctx)
+		}
+		if err == nil {
+			err = use(c.client)
+		} else {
+			err = unsent(err)
+		}
 		p.conns.Release(c)
 		if !errors.Is(err, errConnLost) {
 			return err
@@ -138,7 +171,7 @@ func (*pool) DialHook(next goredis.DialHook) goredis.DialHook { return next }
 // ProcessHook implements [goredis.Hook].
 func (p *pool) ProcessHook(goredis.ProcessHook) goredis.ProcessHook {
 	return func(ctx context.Context, command goredis.Cmder) error {
-		return p.with(ctx, func(c *goredis.Client) error { return c.Process(ctx, command) })
+		return p.with(ctx, func(c *goredis.Client) error { return c.Process(ctx, command) }, command)
 	}
 }
 
@@ -153,7 +186,7 @@ func (p *pool) ProcessPipelineHook(goredis.ProcessPipelineHook) goredis.ProcessP
 			_, err := c.Pipelined(ctx, func(pipe goredis.Pipeliner) error { return pipe.BatchProcess(ctx, commands...) })
 			sent = !errors.Is(err, errConnLost)
 			return err
-		})
+		}, commands...)
 		if !sent {
 			for _, command := range commands {
 				command.SetErr(err)

@@ -3,7 +3,6 @@ package redisclient
 import (
 	"cmp"
 	"context"
-	"errors"
 	"time"
 
 	goredis "github.com/redis/go-redis/v9"
@@ -23,7 +22,9 @@ func (s *There) newPool(at host.Place) *pool {
 	o := options(at.ClientAt(redis.Port), connections)
 	o.ReadTimeout = max(responseTimeout, s.Timeout)
 	s.configure(o, at)
-	return newPool(o)
+	p := newPool(o)
+	p.masterOnly = !s.Started
+	return p
 }
 
 // awaitCalls waits briefly for abandoned calls to return. It does not wait for all of them, because a
@@ -66,7 +67,7 @@ func (c *spareConn) Probe(ctx context.Context) error {
 	read := session{calls: &c.server.calls, keys: c.keys, client: func(ctx context.Context) (*goredis.Client, error) {
 		r, err := role(ctx, client)
 		if err == nil && r != master {
-			err = reconnect.Mark(errors.New("it is a replica"), reconnect.ErrReadOnly)
+			err = errReplica
 		}
 		return client, err
 	}}

@@ -2,10 +2,13 @@ package redisclient
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
 	goredis "github.com/redis/go-redis/v9"
+
+	"nines/internal/existing/reconnect"
 )
 
 // master is the role that a master reports.
@@ -21,8 +24,8 @@ type identity struct {
 // offers neither, such as a proxy, is taken for a master.
 func identify(ctx context.Context, c *goredis.Client) (identity, error) {
 	reply, err := c.Do(ctx, "hello", 3).Result() // the protocol version that go-redis has already selected
-	if fields, ok := reply.(map[any]any); ok && fields["mode"] != nil {
-		return identity{fmt.Sprint(fields["mode"]), fmt.Sprint(fields["role"])}, nil
+	if id, ok := parseHello(reply); ok {
+		return id, nil
 	}
 	if err != nil && !isErrorReply(err) {
 		return identity{}, err
@@ -34,6 +37,13 @@ func identify(ctx context.Context, c *goredis.Client) (identity, error) {
 	info := parseInfo(text)
 	return identity{info["redis_mode"], info["role"]}, err
 }
+
+func parseHello(reply any) (identity, bool) {
+	fields, _ := reply.(map[any]any)
+	return identity{fmt.Sprint(fields["mode"]), fmt.Sprint(fields["role"])}, fields["mode"] != nil
+}
+
+var errReplica = reconnect.Mark(errors.New("it is a replica"), reconnect.ErrReadOnly)
 
 func role(ctx context.Context, c *goredis.Client) (string, error) {
 	id, err := identify(ctx, c)

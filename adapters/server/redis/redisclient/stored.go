@@ -22,7 +22,7 @@ func (s *There) Stored(ctx context.Context, at host.Place) (all []footprint.Data
 	case err != nil:
 		return nil, err
 	case r != master:
-		return nil, errors.New("it is a replica")
+		return nil, errReplica
 	}
 	keys, err := scanKeys(ctx, c, footprint.Root)
 	if err != nil {
