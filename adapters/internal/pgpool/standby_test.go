@@ -4,6 +4,7 @@ package pgpool_test
 
 import (
 	"errors"
+	"os"
 	"strings"
 	"testing"
 
@@ -46,5 +47,44 @@ touch data/standby.signal; exec postgres -D data -h 127.0.0.1 -p "$1" -k '' -F`
 				t.Errorf("%v with replica reads %t: %v; want it served: %t", op.Kind, replicaReads, err, served)
 			}
 		}
+	}
+}
+
+// A logical replica is not in recovery. The subscription needs no publisher to count.
+func TestSubscriberIsNotThePrimary(t *testing.T) {
+	programs, err := patroni.Config{}.Find()
+	testenv.Require(t, err)
+	address := nodetest.Free(t)
+	_, port, _ := strings.Cut(address, ":")
+	const script = `set -e; PATH=$0:$PATH; initdb -D data -U admin -A trust -N
+exec postgres -D data -h 127.0.0.1 -p "$1" -k '' -F -c max_logical_replication_workers=0`
+	nodetest.Serve(t, address, host.AsUser("sh", "-c", script, programs.Postgres, port)...)
+	admin, err := pgxpool.New(t.Context(), "postgres://admin@"+address+"/postgres?sslmode=disable")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer admin.Close()
+	livetest.Await(t, "the server", func() error { return admin.Ping(t.Context()) })
+	for _, step := range []struct {
+		statement, database string
+		accept              bool
+		want                string
+	}{
+		{"create user app; grant create on schema public to app", "postgres", false, ""},
+		{"create subscription feed connection 'host=/nonexistent' publication p with (connect = false)", "postgres", false, ""},
+		{"alter subscription feed enable", "postgres", true, "subscription feed"},
+		{"select", "template1", false, "CREATE privilege"},
+		{"revoke select (subenabled) on pg_subscription from public", "postgres", false, "--accept-unknown-role"},
+		{"select", "postgres", true, ""},
+	} {
+		if _, err := admin.Exec(t.Context(), step.statement); err != nil {
+			t.Fatal(err)
+		}
+		s := pgpool.Join(pgpool.Options{Getenv: os.Getenv, AcceptUnknownRole: step.accept})
+		err := s.Prepare(t.Context(), host.Place{Name: "n1", Client: address, ConnString: "postgres://app@" + address + "/" + step.database}, "nines/x/")
+		if (err == nil) != (step.want == "") || err != nil && !strings.Contains(err.Error(), step.want) {
+			t.Errorf("after %q: %v, want %q", step.statement, err, step.want)
+		}
+		_ = s.Close()
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -36,8 +37,8 @@ func (q Query) Must(t testing.TB, statement string) string {
 	return out
 }
 
-// await waits until the result of a statement contains want.
-func (q Query) await(t testing.TB, statement, want string) {
+// Await waits until the result of a statement contains want.
+func (q Query) Await(t testing.TB, statement, want string) {
 	t.Helper()
 	for end := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		out, err := q(statement)
@@ -53,19 +54,42 @@ func (q Query) await(t testing.TB, statement, want string) {
 // MariaDB starts a server with a database shop and a user app, who has all privileges and no password.
 func MariaDB(t testing.TB, address string, args ...string) Query {
 	t.Helper()
+	return mariaDB(t, address, `mariadb-install-db --no-defaults --datadir="$PWD/data" --skip-test-db --skip-name-resolve --innodb-log-file-size=4M --innodb-flush-method=nosync
+printf '%s\n' 'set sql_log_bin = 0;' 'create database shop;' 'create user app;' 'grant all on *.* to app with grant option;' >init.sql`, args)
+}
+
+// RestartMariaDB shuts a server of [MariaDB] down, and starts it with the same data and these arguments.
+func RestartMariaDB(t testing.TB, address string, q Query, args ...string) {
+	t.Helper()
+	data, pid, _ := strings.Cut(q.Must(t, "select @@datadir, @@pid_file"), "\t")
+	q.Must(t, "shutdown")
+	awaitRemoval(t, pid)
+	mariaDB(t, address, fmt.Sprintf("ln -s '%s' data; echo 'do 1;' >init.sql", data), args)
+}
+
+// awaitRemoval waits until a server has removed its PID file, which is the last step of its shutdown.
+func awaitRemoval(t testing.TB, file string) {
+	t.Helper()
+	Query(func(string) (string, error) {
+		_, err := os.Stat(file)
+		return fmt.Sprint(err), nil
+	}).Await(t, file, "no such file")
+}
+
+// mariaDB starts a server after a script that provides the directory data and the file init.sql.
+func mariaDB(t testing.TB, address, prepare string, args []string) Query {
+	t.Helper()
 	ip, port, _ := net.SplitHostPort(address)
 	client := testenv.Program(t, "mariadb")
-	const script = `set -e
-mariadb-install-db --no-defaults --datadir="$PWD/data" --skip-test-db --skip-name-resolve --innodb-log-file-size=4M --innodb-flush-method=nosync
-printf '%s\n' 'create database shop;' 'create user app;' 'grant all on *.* to app with grant option;' >init.sql
-exec "$0" --no-defaults --user="$(id -un)" --datadir="$PWD/data" --socket=s.sock --init-file="$PWD/init.sql" --skip-name-resolve \
+	script := "set -e\n" + prepare + `
+exec "$0" --no-defaults --user="$(id -un)" --datadir="$(realpath data)" --socket=s.sock --init-file="$PWD/init.sql" --skip-name-resolve \
 	--innodb-log-file-size=4M --innodb-buffer-pool-size=16M --innodb-flush-log-at-trx-commit=0 "$@"`
 	nodetest.Serve(t, address, append([]string{"sh", "-c", script, testenv.Program(t, "mariadbd"), "--bind-address=" + ip, "--port=" + port}, args...)...)
 	q := Query(func(statement string) (string, error) {
 		out, err := exec.Command(client, "--no-defaults", "-BN", "-h", ip, "-P", port, "-u", "app", "shop", "-e", statement).CombinedOutput()
 		return strings.TrimSpace(string(out)), err
 	})
-	q.await(t, "select 1", "1")
+	q.Await(t, "select 1", "1")
 	return q
 }
 
@@ -97,14 +121,31 @@ exec "$0"`
 // names a database other than admin.
 func MongoDB(t testing.TB, address string, args ...string) Query {
 	t.Helper()
-	ip, port, _ := net.SplitHostPort(address)
-	nodetest.Serve(t, address, append([]string{
-		testenv.Program(t, "mongod"), "--replSet", "rs", "--bind_ip", ip, "--port", port, "--dbpath", ".", "--nounixsocket", "--quiet", "--wiredTigerCacheSizeGB", "0.25",
-	}, args...)...)
+	serveMongoDB(t, address, t.TempDir(), append(args, "--replSet", "rs")...)
 	q := MongoDBClient(t, address)
 	q.Must(t, fmt.Sprintf(`{"replSetInitiate": {"_id": "rs", "members": [{"_id": 0, "host": %q}]}}`, address))
-	q.await(t, `{"hello": 1}`, `"isWritablePrimary":true`)
+	q.Await(t, `{"hello": 1}`, `"isWritablePrimary":true`)
 	return q
+}
+
+// RestartMongoDBStandalone shuts a server of [MongoDB] down, and starts it with the same data and no replica set.
+func RestartMongoDBStandalone(t testing.TB, address string, q Query) {
+	t.Helper()
+	data := regexp.MustCompile(`"dbPath":"([^"]+)"`).FindStringSubmatch(q.Must(t, `{"getCmdLineOpts": 1}`))[1]
+	_, _ = q(`{"shutdown": 1, "force": true, "timeoutSecs": 0}`) // the server closes the connection instead of responding
+	Query(func(lock string) (string, error) {
+		pid, err := os.ReadFile(lock)
+		return fmt.Sprintf("%q", pid), err
+	}).Await(t, filepath.Join(data, "mongod.lock"), `""`)
+	serveMongoDB(t, address, data)
+}
+
+func serveMongoDB(t testing.TB, address, data string, args ...string) {
+	t.Helper()
+	ip, port, _ := net.SplitHostPort(address)
+	nodetest.Serve(t, address, append([]string{
+		testenv.Program(t, "mongod"), "--bind_ip", ip, "--port", port, "--dbpath", data, "--nounixsocket", "--quiet", "--wiredTigerCacheSizeGB", "0.25",
+	}, args...)...)
 }
 
 // MongoDBClient connects to one mongod or mongos. The address may begin with USER:PASSWORD@.

@@ -28,15 +28,33 @@ func MySQLProgram(t testing.TB, name string) string {
 	return path
 }
 
-// A MySQLMember is a server of a replication group.
+// A MySQLMember is a server that replicates with others.
 type MySQLMember struct {
 	Address string
 	Root    Query
 }
 
-// MySQLGroup starts MySQL Group Replication with its defaults. The first member is the primary. The user root has no
-// password, so no login has filled the cache of caching_sha2_password.
-func MySQLGroup(t testing.TB, size int) (members []MySQLMember) {
+// MySQLGroup starts MySQL Group Replication with its defaults. The first member is the primary.
+func MySQLGroup(t testing.TB, size int) []MySQLMember {
+	t.Helper()
+	members := MySQLServers(t, size)
+	seed := nodetest.Free(t)
+	for i, m := range members {
+		local := seed
+		if i > 0 {
+			local = nodetest.Free(t)
+		}
+		m.Root.Must(t, fmt.Sprintf("set global group_replication_group_name = 'aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa', "+
+			"global group_replication_local_address = '%s', global group_replication_group_seeds = '%s', global group_replication_bootstrap_group = %t;"+
+			"start group_replication user = 'root'; set global group_replication_bootstrap_group = false", local, seed, i == 0))
+		m.Root.Await(t, "select member_state from performance_schema.replication_group_members where member_id = @@server_uuid", "ONLINE")
+	}
+	return members
+}
+
+// MySQLServers starts servers with GTIDs that do not replicate yet. The user root has no password, so no login has
+// filled the cache of caching_sha2_password.
+func MySQLServers(t testing.TB, size int) (members []MySQLMember) {
 	t.Helper()
 	server, client := MySQLProgram(t, "mysqld"), MySQLProgram(t, "mysql")
 	self, err := user.Current()
@@ -48,29 +66,21 @@ func MySQLGroup(t testing.TB, size int) (members []MySQLMember) {
 	if out, err := exec.Command(server, append(common, "--initialize-insecure", "--datadir="+empty)...).CombinedOutput(); err != nil {
 		t.Fatalf("initialize MySQL: %v: %s", err, out)
 	}
-	seed := nodetest.Free(t)
 	for i := range size {
-		address, local := nodetest.Free(t), seed
-		if i > 0 {
-			local = nodetest.Free(t)
-		}
+		address := nodetest.Free(t)
 		ip, port, _ := net.SplitHostPort(address)
 		const script = `cp -R "$0" data && rm data/auto.cnf && exec "$@" --datadir="$PWD/data"` // auto.cnf has the server's UUID
 		argv := append([]string{"sh", "-c", script, empty, server}, common...)
 		nodetest.Serve(t, address, append(argv,
 			"--bind-address="+ip, "--report-host="+ip, "--port="+port, "--socket=s.sock", "--mysqlx=OFF", fmt.Sprint("--server-id=", i+1),
 			"--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--plugin-load-add=group_replication.so",
-			"--group-replication-group-name=aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa", "--group-replication-start-on-boot=OFF",
-			"--group-replication-local-address="+local, "--group-replication-group-seeds="+seed,
+			"--group-replication-start-on-boot=OFF",
 		)...)
 		root := Query(func(statement string) (string, error) {
 			out, err := exec.Command(client, "--no-defaults", "-BN", "-h", ip, "-P", port, "-u", "root", "-e", statement).CombinedOutput()
 			return strings.TrimSpace(string(out)), err
 		})
-		root.await(t, "select 1", "1")
-		root.Must(t, fmt.Sprintf("set global group_replication_bootstrap_group = %t; start group_replication user = 'root';"+
-			"set global group_replication_bootstrap_group = false", i == 0))
-		root.await(t, "select member_state from performance_schema.replication_group_members where member_id = @@server_uuid", "ONLINE")
+		root.Await(t, "select 1", "1")
 		members = append(members, MySQLMember{address, root})
 	}
 	return members

@@ -213,3 +213,24 @@ func TestEachGroupListsItsLeftovers(t *testing.T) {
 		t.Errorf("found %v (%v), per node: %t", found, err, c.StoresPerNode())
 	}
 }
+
+// A server that comes back writable is not the primary until the primary is demoted or down.
+func TestPrimaryStaysWhileItIsWritable(t *testing.T) {
+	for name, end := range map[string]func(*fakeNode){
+		"demoted": func(n *fakeNode) { n.role.Writable = false },
+		"down":    func(n *fakeNode) { n.down = true },
+	} {
+		current, returning := standalone("a"), standalone("b")
+		returning.down = true
+		c := joinFakes(t, database.Access{}, current, returning)
+		c.wantServed("n1", 0)
+		returning.down = false
+		c.wantServed("n1", 1, 0)
+		if _, err := c.Stored(t.Context(), place(1)); err == nil || returning.writes+len(returning.tables) > 0 {
+			t.Errorf("%s: the server that came back was used", name)
+		}
+		end(current)
+		_, _ = c.Status(t.Context(), place(0)) // it may be down
+		c.wantServed("n2", 1)
+	}
+}
