@@ -43,7 +43,7 @@ var layers = []layer{
 		"adapters/internal/diskfault"},
 	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/... adapters/system adapters/internal/rpcrule " +
 		"internal/protocol/connection internal/protocol/raftcore internal/protocol/raftshard internal/protocol/twophase"},
-	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/connstring adapters/internal/stored " +
+	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/authorities adapters/internal/connstring adapters/internal/stored " +
 		"bench/servicetest/internal/... internal/existing/clientfuncs"},
 	{systemsLayer, recording, "adapters/... internal/protocol/... docs/example/driver docs/example/mirror docs/example/raftkv"},
 	{trialsLayer, recording, "bench/scenario bench/trial"},

@@ -138,8 +138,8 @@ func parseAddress(text string) (at address, err error) {
 		m, err := connstring.ParseMongoDB(text)
 		return address{"mongodb", m.Addresses, text}, err
 	case connstring.IsMySQL(text):
-		_, clients, err := connstring.ParseMySQL(text)
-		return address{"mysql", clients, text}, err
+		m, err := connstring.ParseMySQL(text)
+		return address{"mysql", m.Addresses, text}, err
 	}
 	scheme, client, err := parseHostPort(text)
 	if err == nil {

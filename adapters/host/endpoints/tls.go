@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"strconv"
+
+	"nines/adapters/internal/authorities"
 )
 
 // caVariables are the suffixes of the variables that can name the CA certificate file.
@@ -15,6 +17,25 @@ var caVariables = []string{"CACERT", "CA"}
 // with get. CACERT (or CA), CERT and KEY name PEM files, as they do for etcdctl and nats.
 // INSECURE_SKIP_TLS_VERIFY disables verification of the servers' certificates.
 func TLS(prefix string, get func(name string) string) (*tls.Config, error) {
+	return readTLS(prefix, get, readAuthorities)
+}
+
+// RootedTLS is like [TLS] for a product whose own client uses OpenSSL, which trusts no intermediate authority without
+// its root.
+func RootedTLS(prefix string, get func(name string) string) (*tls.Config, error) {
+	return readTLS(prefix, get, authorities.Rooted)
+}
+
+func readAuthorities(file string) (*x509.CertPool, error) {
+	pem, err := os.ReadFile(file)
+	pool := x509.NewCertPool()
+	if err == nil && !pool.AppendCertsFromPEM(pem) {
+		err = fmt.Errorf("%s contains no PEM certificate", file)
+	}
+	return pool, err
+}
+
+func readTLS(prefix string, get func(name string) string, read func(file string) (*x509.CertPool, error)) (*tls.Config, error) {
 	c := &tls.Config{MinVersion: tls.VersionTLS12}
 	if text := get(prefix + "INSECURE_SKIP_TLS_VERIFY"); text != "" {
 		skip, err := strconv.ParseBool(text)
@@ -28,13 +49,9 @@ func TLS(prefix string, get func(name string) string) (*tls.Config, error) {
 		if ca == "" {
 			continue
 		}
-		pem, err := os.ReadFile(ca)
-		if err != nil {
+		var err error
+		if c.RootCAs, err = read(ca); err != nil {
 			return nil, fmt.Errorf("%s%s: %w", prefix, name, err)
-		}
-		c.RootCAs = x509.NewCertPool()
-		if !c.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("%s%s: %s contains no PEM certificate", prefix, name, ca)
 		}
 	}
 	cert, key := get(prefix+"CERT"), get(prefix+"KEY")

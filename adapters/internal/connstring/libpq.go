@@ -25,9 +25,11 @@ var (
 	libpqURL = regexp.MustCompile(`^postgres(?:ql)?://(?:([^/@]*)@)?[^/?]*(?:/([^?]*))?(?:\?(.*))?$`)
 	// A single keyword=value pair could also be an endpoint of the form NAME=ADDRESS. It counts as a
 	// connection string only if its value does not look like an address.
-	libpqPairs  = regexp.MustCompile(`^\s*(?:\w+\s*=.*[^,\s]\s+\w+\s*=|(?:service|dbname)=[^.:,]+$|host=/|hostaddr=)`)
-	libpqPair   = regexp.MustCompile(`(?s)(\w+)\s*=\s*(?:'((?:[^'\\]|\\.)*)'|((?:[^\s\\]|\\.)*))`)
-	libpqEscape = regexp.MustCompile(`(?s)\\(.)`)
+	libpqPairs     = regexp.MustCompile(`^\s*(?:\w+\s*=.*[^,\s]\s+\w+\s*=|(?:service|dbname)=[^.:,]+$|host=/|hostaddr=)`)
+	libpqPair      = regexp.MustCompile(`(?s)(\w+)\s*=\s*(?:'((?:[^'\\]|\\.)*)'|((?:[^\s\\]|\\.)*))`)
+	libpqAuthority = regexp.MustCompile(`^postgres(?:ql)?://(?:[^/@]*@)?([^/?]*)`)
+	libpqPort      = regexp.MustCompile(`:\d+(?:,|$)`)
+	libpqEscape    = regexp.MustCompile(`(?s)\\(.)`)
 )
 
 // IsURL reports whether the string is a URL.
@@ -40,6 +42,22 @@ func (s Libpq) IsPairs() bool { return libpqPairs.MatchString(string(s)) }
 func (s Libpq) Has(keyword string) bool {
 	_, ok := s.Parameters()[keyword]
 	return ok
+}
+
+// HasHost reports whether the string itself names a server.
+func (s Libpq) HasHost() bool { return s.Has("host") || s.Has("hostaddr") || s.authority() != "" }
+
+// HasPort reports whether the string itself has a port. libpq then gives any host without one the port 5432.
+func (s Libpq) HasPort() bool {
+	return s.Parameters()["port"] != "" || libpqPort.MatchString(s.authority())
+}
+
+// authority returns the hosts and ports before a URL's path.
+func (s Libpq) authority() string {
+	if m := libpqAuthority.FindStringSubmatch(string(s)); m != nil {
+		return m[1]
+	}
+	return ""
 }
 
 // Parameters returns what the string itself sets, except for the hosts and ports before a URL's path. pgx only returns

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
+
+	"nines/adapters/internal/authorities"
 )
 
 // MongoDBPort is the default port of MongoDB.
@@ -25,6 +27,7 @@ type MongoDB struct {
 
 var (
 	mongoURL    = regexp.MustCompile(`^(mongodb(?:\+srv)?://)(?:(.*)@)?([^/?@]*)(?:/([^?]*))?(\?.*)?$`)
+	mongoCAFile = regexp.MustCompile(`(?i).*[?&;](?:tlsCAFile|sslCertificateAuthorityFile)=([^&;]+)`)
 	mongoSecret = regexp.MustCompile(`(?i)[?&;](\w*password=|authMechanismProperties=[^&;]*AWS_SESSION_TOKEN)`)
 )
 
@@ -51,6 +54,13 @@ func ParseMongoDB(text string) (MongoDB, error) {
 	o := options.Client().ApplyURI(scheme + user + hosts + "/" + database + query)
 	if err := o.Validate(); err != nil {
 		return MongoDB{}, fmt.Errorf("invalid MongoDB URL: %s", strings.TrimPrefix(err.Error(), "error parsing uri: "))
+	}
+	if m := mongoCAFile.FindStringSubmatch(query); m != nil && o.TLSConfig != nil {
+		file, _ := url.QueryUnescape(m[1]) // the library has checked it
+		var err error
+		if o.TLSConfig.RootCAs, err = authorities.Rooted(file); err != nil {
+			return MongoDB{}, fmt.Errorf("tlsCAFile: %w", err)
+		}
 	}
 	if o.Auth != nil {
 		o.Auth.Password, o.Auth.PasswordSet = "", false

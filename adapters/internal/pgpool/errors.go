@@ -51,7 +51,7 @@ func rolledBack(err error, codes ...string) bool {
 //   - PgBouncer sends 08P01 for everything, including query_timeout and "server conn crashed?", when it has
 //     already forwarded the statement.
 //   - [pgconn.SafeToRetry] is not consulted, because a wrong answer of the library would make a committed write
-//     look rejected. It has been wrong about both a closed connection and a pipeline.
+//     look rejected.
 func Classify(err error) error {
 	switch {
 	case errors.Is(err, bench.ErrRejected):

@@ -18,7 +18,8 @@ import (
 // The lists in this file follow PQconninfoOptions and EnvironmentOptions in libpq's fe-connect.c, up to PostgreSQL 18.
 
 // envKeywords maps libpq's environment variables to connection string keywords. It leaves out what nines sets itself
-// or ignores, PGHOSTADDR, which has a value for each node, and the password, so that no error can contain it.
+// or ignores, PGHOSTADDR and PGPORT, which have a value for each node,
+// and the password, so that no error can contain it.
 var envKeywords = map[string]string{
 	"PGUSER": "user", "PGDATABASE": "dbname", "PGPASSFILE": "passfile", "PGSERVICE": "service", "PGSERVICEFILE": "servicefile",
 	"PGREQUIREPEER": "requirepeer", "PGREQUIREAUTH": "require_auth", "PGGSSENCMODE": "gssencmode",

@@ -69,7 +69,7 @@ func logins() []login {
 
 		// The chain of the server.
 		{"within-constraints", viaIP + "db.example.test", overTLS, ""},
-		{"", viaIP + "db.example.test sslrootcert=sub.crt", refused, overTLS},
+		{"", viaIP + "db.example.test sslrootcert=sub.crt", refused, ""},
 		{"outside-constraints", viaIP + "db.other.test", refused, ""},
 		{"", viaIP + "db.other.test sslrootcert=sub.crt", refused, ""},
 		{"without-chain", viaIP + "db.example.test", refused, ""},
@@ -87,7 +87,8 @@ func logins() []login {
 		{"", "sslmode=require sslrootcert=missing", overTLS, ""},
 		{"", "sslmode=verify-ca sslrootcert=missing", refused, ""},
 		{"", "sslmode=verify-full sslrootcert=missing", refused, ""},
-		{"", "sslmode=verify-ca", refused, ""},
+		{"", "sslmode=verify-ca", refused, "sslrootcert=system"},
+		{"", "sslmode=verify-full", refused, "sslrootcert=system"},
 		{"", "sslrootcert=self-signed.crt", plainText, ""},
 		{"", "sslmode=require sslrootcert=self-signed.crt", refused, ""},
 		{"", "sslmode=require ~/.postgresql/root.crt=self-signed.crt", refused, ""},
@@ -145,7 +146,7 @@ func logins() []login {
 		{"", "host=db.invalid service=address", overTLS, ""},
 		{"", "host=a.invalid,b.invalid PGHOSTADDR=127.0.0.1,127.0.0.1", overTLS, ""},
 		{"", full + "host=localhost,127.0.0.1 hostaddr=127.0.0.1", refused, ""},
-		{"", "host=localhost,127.0.0.1 PGHOSTADDR=127.0.0.2", refused, overTLS},
+		{"", "host=localhost,127.0.0.1 PGHOSTADDR=127.0.0.2", refused, ""},
 		{"", "hostaddr=localhost", refused, ""},
 	}
 }

@@ -115,7 +115,9 @@ func TestTLSSettingsAreApplied(t *testing.T) {
 		want("sslrootcert=ca sslmode="+mode, stranger, "unknown authority")
 		want("sslrootcert=ca sslcrl=dir/0123abcd.r0 sslmode="+mode, server, "revoked")
 	}
-	want("sslmode=verify-full", server, "x509")
+	want("sslmode=verify-full", server, "no root certificate")
+	want("sslmode=verify-full sslrootcert=system", server, "x509")
+	want("sslmode=require sslrootcert=other", server, "has no root certificate")
 	want("sslmode=require", stranger, connected)
 	want("sslmode=verify-ca sslrootcert=ca", other, connected)
 	want(full, other, "valid for other")

@@ -1,18 +1,18 @@
 package pgpool
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/asn1"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"net"
 	"os"
 	"slices"
 	"strings"
+
+	"nines/adapters/internal/authorities"
 )
 
 // This file follows initialize_SSL and pgtls_verify_peer_name_matches_certificate_guts in libpq's fe-secure-openssl.c,
@@ -21,7 +21,7 @@ import (
 // A verifier checks the certificate of a server.
 type verifier struct {
 	roots         *x509.CertPool // nil for those of the system
-	intermediates *x509.CertPool // the certificates of the root file whose issuer is in that file too
+	intermediates *x509.CertPool // the certificates of the root file that are not self-signed
 	lists         revocationLists
 	hostName      string // "" if any name will do
 }
@@ -41,9 +41,10 @@ func (p parameters) verifier(hostName string) (_ *verifier, err error) {
 		return nil, nil
 	case p["sslrootcert"] != "":
 		return nil, fmt.Errorf("%s: %w", named("sslrootcert"), absent)
+	default:
+		return nil, errNoRoots
 	}
-	// Anyone can get a certificate from the system's authorities, so it proves nothing without the name.
-	if p["sslmode"] == "verify-full" || v.roots == nil {
+	if p["sslmode"] == "verify-full" {
 		if v.hostName = hostName; hostName == "" {
 			return nil, fmt.Errorf("sslmode=%s needs the name of the server: set host beside hostaddr", p["sslmode"])
 		}
@@ -52,36 +53,33 @@ func (p parameters) verifier(hostName string) (_ *verifier, err error) {
 	return v, err
 }
 
+// errNoRoots refuses to fall back to the system's authorities, any of which could then vouch for another server.
+var errNoRoots = errors.New("there is no root certificate to verify the server with, in sslrootcert (PGSSLROOTCERT) or ~/.postgresql/root.crt")
+
 // systemRoots is the value of sslrootcert that selects the authorities of the operating system.
 const systemRoots = "system"
 
-// readRoots makes a chain go as far up as the file allows, so that the limits and revocation lists of every authority
-// apply, as in OpenSSL. Go would end a chain at any certificate of the file. Unlike OpenSSL, it trusts an authority
-// whose issuer is not in the file, because the user has named it and released connection strings rely on that.
+// readRoots makes a chain end at a self-signed certificate, so that the limits and revocation lists of every authority
+// apply, as in OpenSSL. Go would end a chain at any certificate of the file.
 func (v *verifier) readRoots(file string) error {
 	data, err := os.ReadFile(file)
 	if err != nil {
 		return err
 	}
-	var all []*x509.Certificate
-	for block, rest := pem.Decode(data); block != nil; block, rest = pem.Decode(rest) {
-		c, err := x509.ParseCertificate(block.Bytes)
-		if block.Type == "CERTIFICATE" && err == nil { // a bundle may have certificates that only OpenSSL accepts
-			all = append(all, c)
-		}
-	}
+	all := authorities.Parse(data)
 	if len(all) == 0 {
 		return fmt.Errorf("%s has no certificate in PEM format", file)
 	}
 	v.roots = x509.NewCertPool()
 	for _, c := range all {
-		selfSigned := bytes.Equal(c.RawIssuer, c.RawSubject)
-		hasIssuer := slices.ContainsFunc(all, func(o *x509.Certificate) bool { return bytes.Equal(c.RawIssuer, o.RawSubject) })
-		if hasIssuer && !selfSigned {
-			v.intermediates.AddCert(c)
-		} else {
+		if authorities.IsRoot(c) {
 			v.roots.AddCert(c)
+		} else {
+			v.intermediates.AddCert(c)
 		}
+	}
+	if !slices.ContainsFunc(all, authorities.IsRoot) {
+		return authorities.NoRootError(file, all[0])
 	}
 	return nil
 }
@@ -102,6 +100,10 @@ func (v *verifier) verify(leaf *x509.Certificate, intermediates []*x509.Certific
 	chains, err := leaf.Verify(o)
 	if err != nil {
 		return err
+	}
+	chains = slices.DeleteFunc(chains, func(chain []*x509.Certificate) bool { return !authorities.IsRoot(chain[len(chain)-1]) })
+	if len(chains) == 0 { // the system's store has an intermediate authority without its root
+		return x509.UnknownAuthorityError{Cert: leaf}
 	}
 	const usagesOfTLS = x509.KeyUsageDigitalSignature | x509.KeyUsageKeyEncipherment | x509.KeyUsageKeyAgreement
 	if leaf.KeyUsage != 0 && leaf.KeyUsage&usagesOfTLS == 0 {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net"
 	"os"
 	"slices"
 	"strings"
@@ -56,8 +57,15 @@ func NewPostgresClient(c wire.Config) (*PostgresClient, error) {
 	}
 	o.Place = func(at host.Place) host.Place { // an endpoint's own connection string overrides the file's keywords
 		given, missing := connstring.Libpq(at.ConnString), maps.Clone(keywords)
+		address := c.Address(at, postgresPort)
+		if given == "" { // PGPORT applies only to an endpoint for which the file has no port either
+			name, port, _ := net.SplitHostPort(address)
+			if missing["host"] = name; address == at.Client || c.Port != 0 || c.Existing == nil {
+				missing["port"] = port
+			}
+		}
 		maps.DeleteFunc(missing, func(keyword, value string) bool { return value == "" || given.Has(keyword) })
-		at.Client, at.ConnString = c.Address(at, postgresPort), string(given.With(missing))
+		at.Client, at.ConnString = address, string(given.With(missing))
 		return at
 	}
 	cluster := pgpool.Join(o)

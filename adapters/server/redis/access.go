@@ -28,7 +28,7 @@ func ParseAccess(get func(name string) string, secure bool) (a Access, err error
 	if !secure {
 		return a, endpoints.NoTLS(ours, "rediss://", get)
 	}
-	a.TLS, err = endpoints.TLS(ours, get)
+	a.TLS, err = endpoints.RootedTLS(ours, get)
 	return a, err
 }
 

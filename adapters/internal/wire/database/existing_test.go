@@ -27,13 +27,16 @@ import (
 )
 
 // join returns the client of an existing cluster, which has polled each node once.
-func join(t *testing.T, addresses string, env map[string]string) (*database.Existing, []host.Place) {
+func join(t *testing.T, addresses string, env map[string]string, change ...func(*wire.Existing)) (*database.Existing, []host.Place) {
 	t.Helper()
 	site, err := endpoints.Parse(addresses)
 	if err != nil {
 		t.Fatal(err)
 	}
 	c := wire.Config{Settings: options{"endpoints": addresses}, Existing: &wire.Existing{TLS: site.TLS, Getenv: func(name string) string { return env[name] }}}
+	for _, f := range change {
+		f(c.Existing)
+	}
 	var s *database.Existing
 	if strings.HasPrefix(addresses, "mongodb") {
 		s, err = mongoclient.Join(c)
@@ -155,7 +158,15 @@ func testMySQLCredentials(t *testing.T, address string, admin dbtest.Query, c no
 	wantWrite(t, url, password, "")
 	wantWrite(t, url, nil, "Access denied")
 	wantWrite(t, url+"?ssl-mode=DISABLED", password, "Access denied")
-	wantWrite(t, url+"?ssl-mode=VERIFY_IDENTITY", password, "unknown authority")
+	wantWrite(t, url+"?tls=true", password, "unknown authority")
+	withCA := func(file string) options { return options{"MYSQL_PWD": "pw", "NINES_MYSQL_CACERT": file} }
+	otherName := strings.Replace(url, "127.0.0.1", "localhost", 1)
+	for mode, withOtherName := range map[string]string{"VERIFY_CA": "", "VERIFY_IDENTITY": "localhost"} {
+		wantWrite(t, url+"?ssl-mode="+mode, password, url+"?tls=true")
+		wantWrite(t, url+"?ssl-mode="+mode, withCA(c.CA), "")
+		wantWrite(t, url+"?ssl-mode="+mode, withCA(nodetest.NewCertificates(t, "127.0.0.1", "server").CA), "unknown authority")
+		wantWrite(t, otherName+"?ssl-mode="+mode, withCA(c.CA), withOtherName)
+	}
 	wantWrite(t, "mysql://secure@"+address, password, "mysql://USER@HOST/DATABASE")
 	wantWrite(t, "tls://"+address, options{"MYSQL_PWD": "pw", "NINES_MYSQL_USER": "secure", "NINES_MYSQL_DATABASE": "shop", "NINES_MYSQL_CACERT": c.CA}, "")
 	wantWrite(t, url, options{"MYSQL_PWD": "pw", "NINES_MYSQL_CACERT": nodetest.NewCertificates(t, "127.0.0.1", "server").CA}, "certificate")

@@ -77,7 +77,7 @@ func Join(c wire.Config) (*database.Existing, error) {
 	if err != nil {
 		return nil, err
 	}
-	certificates, err := endpoints.TLS(variablePrefix, get)
+	certificates, err := endpoints.RootedTLS(variablePrefix, get)
 	if err != nil {
 		return nil, err
 	}

@@ -4,10 +4,12 @@ package mysqlclient
 import (
 	"cmp"
 	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"maps"
 	"net"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"github.com/go-sql-driver/mysql"
@@ -17,6 +19,8 @@ import (
 	"nines/adapters/internal/connstring"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/database"
+	"nines/internal/base/shellword"
+	"nines/internal/existing/refusal"
 )
 
 // New returns the client for a system file. Its options are reads, and the parameters of a DSN, in which
@@ -38,13 +42,13 @@ func New(c wire.Config) (wire.Client, error) {
 	schema := cmp.Or(c.Database, "nines")
 	products := &database.Products{Detect: detectProduct}
 	started := database.NewClient(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
-		return newPool(cfg, c.Address(at, connstring.MySQLPort), dial, size, &pool{schema: schema, node: at.Name, products: products})
+		return newPool(cfg.Config, c.Address(at, connstring.MySQLPort), dial, size, &pool{schema: schema, node: at.Name, products: products})
 	}, replicaReads)
 	return client{started, products}, nil
 }
 
 // parse parses a connection string, which may be empty, and adds the options of c that it lacks.
-func parse(text string, c wire.Config) (*mysql.Config, error) {
+func parse(text string, c wire.Config) (connstring.MySQL, error) {
 	params := make(url.Values)
 	for name, value := range c.Options {
 		if name != "reads" {
@@ -55,7 +59,7 @@ func parse(text string, c wire.Config) (*mysql.Config, error) {
 	if parsed, _ := url.ParseQuery(own); parsed != nil { // ParseMySQL reports a syntax error
 		maps.DeleteFunc(params, func(name string, _ []string) bool { return parsed.Has(name) })
 	}
-	cfg, _, err := connstring.ParseMySQL(text + "?" + strings.Trim(params.Encode()+"&"+own, "&"))
+	cfg, err := connstring.ParseMySQL(text + "?" + strings.Trim(params.Encode()+"&"+own, "&"))
 	if err == nil {
 		cfg.Timeout = c.LoginTimeout()
 	}
@@ -74,7 +78,7 @@ func Join(c wire.Config) (*database.Existing, error) {
 	if err != nil {
 		return nil, err
 	}
-	certificates, err := endpoints.TLS(variablePrefix, get)
+	certificates, err := endpoints.RootedTLS(variablePrefix, get)
 	if err != nil {
 		return nil, err
 	}
@@ -88,9 +92,12 @@ func Join(c wire.Config) (*database.Existing, error) {
 		}
 		cfg.User, cfg.Passwd = cmp.Or(cfg.User, get(variablePrefix+"USER"), c.User, "root"), cmp.Or(get("MYSQL_PWD"), c.Password)
 		cfg.DBName = cmp.Or(cfg.DBName, get(variablePrefix+"DATABASE"), c.Database)
-		address := at.Client
-		if cfg.Net != "unix" {
-			address = c.Address(at, connstring.MySQLPort)
+		address, err := addressOf(at, cfg, c)
+		if err != nil {
+			return nil, refusal.Unsuitable(err)
+		}
+		if strings.HasPrefix(cfg.SSLMode, "VERIFY_") && certificates.RootCAs == nil {
+			return nil, refusal.Unsuitable(errNoAuthority(cfg.SSLMode, cmp.Or(at.ConnString, "mysql://"+address+"/")))
 		}
 		if err := setTLS(cfg, certificates.Clone(), secure, address); err != nil {
 			return nil, err
@@ -99,15 +106,15 @@ func Join(c wire.Config) (*database.Existing, error) {
 		// timed out. TiDB (pkg/sessionctx/variable) and Vitess (go/vt/sysvars/sysvars.go) accept both variables, and
 		// autocommit, but ignore lock_wait_timeout.
 		for _, name := range []string{"lock_wait_timeout", "innodb_lock_wait_timeout"} {
-			setDefault(cfg, name, "10")
+			setDefault(cfg.Config, name, "10")
 		}
-		return newPool(cfg, address, dial, size, &pool{guard: guard, node: at.Name, products: products})
+		return newPool(cfg.Config, address, dial, size, &pool{guard: guard, node: at.Name, products: products})
 	}, database.Access{ReadOnly: c.Existing.ReadOnly, ReplicaReads: replicaReads, Noun: "table", Sharding: products, Endpoints: c.Endpoints()}), nil
 }
 
 // setTLS applies the certificates to cfg. Without a tls parameter the server is verified if secure is set,
 // and otherwise TLS is used if the server offers it, as the mysql command does.
-func setTLS(cfg *mysql.Config, c *tls.Config, secure bool, address string) error {
+func setTLS(cfg connstring.MySQL, c *tls.Config, secure bool, address string) error {
 	switch {
 	case cfg.TLSConfig == "false" && secure:
 		return fmt.Errorf("the connection string turns TLS off, but a certificate is set in %s*: remove one of them", variablePrefix)
@@ -117,10 +124,34 @@ func setTLS(cfg *mysql.Config, c *tls.Config, secure bool, address string) error
 		c.InsecureSkipVerify, cfg.AllowFallbackToPlaintext = true, true
 	case cfg.TLS != nil && cfg.TLS.InsecureSkipVerify && c.RootCAs == nil:
 		c.InsecureSkipVerify = true
+	case cfg.SSLMode == "VERIFY_CA" && !c.InsecureSkipVerify: // the certificates that MySQL generates name no host
+		c.InsecureSkipVerify, c.VerifyConnection = true, verifyChain(c.RootCAs)
 	}
 	c.ServerName, _, _ = net.SplitHostPort(address)
 	cfg.TLS = c
 	return nil
+}
+
+// verifyChain returns a [tls.Config.VerifyConnection] that accepts any host name.
+func verifyChain(roots *x509.CertPool) func(tls.ConnectionState) error {
+	return func(state tls.ConnectionState) error {
+		o := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
+		for _, c := range state.PeerCertificates[1:] {
+			o.Intermediates.AddCert(c)
+		}
+		if _, err := state.PeerCertificates[0].Verify(o); err != nil {
+			return &tls.CertificateVerificationError{UnverifiedCertificates: state.PeerCertificates, Err: err}
+		}
+		return nil
+	}
+}
+
+var sslModeParameter = regexp.MustCompile(`(?i)\bssl[-_]?mode=\w+`)
+
+// errNoAuthority refuses to fall back to the system's authorities, as the mysql command does. tls=true asks for them.
+func errNoAuthority(mode, connString string) error {
+	return fmt.Errorf("ssl-mode=%s needs a certificate authority: set %sCACERT to its PEM file, or for a public authority use %s",
+		mode, variablePrefix, shellword.Quote(sslModeParameter.ReplaceAllString(connString, "tls=true")))
 }
 
 // setDefault sets a session variable, unless cfg has it already.

@@ -63,7 +63,7 @@ func (mockServer) ResetSession(context.Context) error { return nil }
 
 func mockPool(t *testing.T, a answers) *pool {
 	a["@@read_only"] = "0\t0\t0 host:4000" // every tidb-server, and the primary of every Vitess shard, has its own address
-	p := &pool{guard: new(guard), products: &database.Products{Detect: detectProduct}}
+	p := &pool{guard: newGuard(false), products: &database.Products{Detect: detectProduct}}
 	p.open(mockServer{t: t, answers: a}, 1)
 	t.Cleanup(p.Close)
 	return p
@@ -78,8 +78,8 @@ func TestRoleOfEachProduct(t *testing.T) {
 		peer    bool
 		partial string
 	}{
-		{answers{"version()": "8.0.36", "wsrep_on": "0", "group_replication": "0"}, false, ""},
-		{answers{"version()": "10.11.7-MariaDB-log", "wsrep_on": "0", "group_replication": "0"}, false, ""},
+		{answers{"version()": "8.0.36", "global variables": "gtid_mode\tON", "grants": "GRANT USAGE", "gtid_executed": "0\t"}, false, ""},
+		{answers{"version()": "10.11.7-MariaDB-log", "global variables": "version\t10.11.7-MariaDB", "grants": "GRANT USAGE", "Slaves_running": "Slaves_running\t0"}, false, ""},
 		{answers{"version()": "8.0.11-TiDB-v8.5.1", "tikv_store_status": "3"}, true, "TiDB"},
 		{answers{"version()": "8.0.11-TiDB-v8.5.1", "tikv_store_status": "1"}, true, ""},
 		{answers{"version()": "8.0.36\tTiDB Server (Apache License 2.0) Community Edition", "tikv_store_status": "3"}, true, "TiDB"},
