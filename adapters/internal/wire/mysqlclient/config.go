@@ -83,7 +83,7 @@ func Join(c wire.Config) (*database.Existing, error) {
 		return nil, err
 	}
 	secure := c.Existing.TLS || certificates.RootCAs != nil || certificates.Certificates != nil
-	guard := newGuard(c.Existing.AcceptUnknownRole || c.Existing.ReadOnly)
+	guard := newGuard(c.Existing)
 	products := &database.Products{Detect: detectProduct}
 	return database.NewExisting(func(at host.Place, dial database.DialFunc, size int) (database.Pool, error) {
 		cfg, err := parse(at.ConnString, c)

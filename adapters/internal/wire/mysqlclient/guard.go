@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/database"
 	"nines/internal/existing/reconnect"
 )
@@ -14,16 +15,16 @@ import (
 // A guard keeps the writes of nines from harming an existing cluster. All pools of the cluster share it.
 // A nil guard admits every write.
 type guard struct {
-	acceptUnknown bool        // a writable server whose role is unknown counts as the primary
-	abandoned     atomic.Bool // a write has timed out, and may still hold a server thread
+	access    *wire.Existing
+	abandoned atomic.Bool // a write has timed out, and may still hold a server thread
 
 	mu         sync.Mutex
 	servers    map[string]history // by server ID
 	binaryLogs map[string]string  // the base name of each MySQL server's binary log, by its UUID
 }
 
-func newGuard(acceptUnknown bool) *guard {
-	return &guard{acceptUnknown: acceptUnknown, servers: make(map[string]history), binaryLogs: make(map[string]string)}
+func newGuard(access *wire.Existing) *guard {
+	return &guard{access: access, servers: make(map[string]history), binaryLogs: make(map[string]string)}
 }
 
 // checkPrimary returns an error unless the server is the primary. A replica may accept a write, which makes it diverge

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/database"
 	"nines/internal/existing/refusal"
 )
@@ -63,7 +64,7 @@ func (mockServer) ResetSession(context.Context) error { return nil }
 
 func mockPool(t *testing.T, a answers) *pool {
 	a["@@read_only"] = "0\t0\t0 host:4000" // every tidb-server, and the primary of every Vitess shard, has its own address
-	p := &pool{guard: newGuard(false), products: &database.Products{Detect: detectProduct}}
+	p := &pool{guard: newGuard(new(wire.Existing)), products: &database.Products{Detect: detectProduct}}
 	p.open(mockServer{t: t, answers: a}, 1)
 	t.Cleanup(p.Close)
 	return p

@@ -71,9 +71,9 @@ func (g *guard) role(ctx context.Context, c *conn) (database.Role, error) {
 			return role, err
 		}
 	}
-	is.replicates = c.isMultiPrimary() && role.Why == whyReplicates
-	if is.standing == unknown && g.acceptUnknown {
-		is.standing = primary
+	is.replicates = c.isMultiPrimary() && role.Why == whyReplicates && !g.access.ReadOnly
+	if is.standing == unknown && (g.access.AcceptUnknownRole || g.access.ReadOnly) {
+		is.standing, role.Why = primary, ""
 	}
 	if is.standing == unknown {
 		role.Unknown = database.UnknownRole(role.Why)
