@@ -50,7 +50,7 @@ func withProductClient(s System) System {
 // withExistingBroker adds a client that knows no leader, because AMQP does not tell it. A policy of the
 // cluster may discard messages, so nothing is guaranteed.
 func withExistingBroker(s System) System {
-	s.Settings, s.Asked = append(s.Settings, endpointsSetting, readOnlySetting), []string{endpointsSetting.Name, ReadOnly}
+	s.Settings, s.Asked = append(s.Settings, endpointsSetting, readOnlySetting, unknownQuotaSetting), []string{endpointsSetting.Name, ReadOnly, unknownQuotaSetting.Name}
 	started := s.Prepare
 	s.Prepare = func(set map[string]string) (Prepared, error) {
 		if set["endpoints"] == "" {
@@ -81,7 +81,7 @@ func withExistingDatabase(s System, isolation string, join func(wire.Config) (*d
 	s.Caps |= chaos.CanRun
 	s.Footprint = footprint.Cost{Record: 100}
 	s.Asked = nil
-	for _, set := range []Setting{readsSetting, endpointsSetting, readOnlySetting, unknownRoleSetting} {
+	for _, set := range []Setting{readsSetting, endpointsSetting, readOnlySetting, unknownRoleSetting, unknownQuotaSetting} {
 		if s.Asked = append(s.Asked, set.Name); !slices.ContainsFunc(s.Settings, func(has Setting) bool { return has.Name == set.Name }) {
 			s.Settings = append(s.Settings, set)
 		}

@@ -34,7 +34,7 @@ func etcdServer() System {
 		Settings: append([]Setting{
 			{Name: "version", Default: "", About: "Release to build with Go and cache, such as v3.6.7. By default nines uses the etcd on PATH, and builds one if there is none"},
 			{Name: "binary", Default: "", About: "Path to the etcd binary or its directory"},
-			endpointsSetting, readOnlySetting,
+			endpointsSetting, readOnlySetting, unknownQuotaSetting,
 			{Name: "heartbeat", Default: "", About: "Heartbeat interval. Defaults to the scenario's timing.heartbeat"},
 			{Name: "election", Default: "", About: "Election timeout. Defaults to the scenario's timing.election"},
 			{Name: "reads", Default: etcd.Linearizable, About: "Read mode: linearizable or serializable (served locally, may be stale)"},
@@ -43,7 +43,7 @@ func etcdServer() System {
 			{Name: clusterDomain, Default: "", About: "Kubernetes: the DNS domain in the names of existing pods. Defaults to that of the pod in which nines runs, or cluster.local"},
 		}, podSettings()...),
 		Footprint: footprint.Cost{Record: 130, Revisions: true},
-		Asked:     []string{"endpoints", ReadOnly, podPort, clusterDomain, "tools", "overlay", "reads"},
+		Asked:     []string{"endpoints", ReadOnly, unknownQuotaSetting.Name, podPort, clusterDomain, "tools", "overlay", "reads"},
 		Prepare:   prepareEtcdServer,
 		Program:   &server.Program{Name: "etcd", Module: "go.etcd.io/etcd/server/v3", Usual: "v3.7.4", Oldest: "v3.4.0", Debian: "etcd-server"},
 		driver: driver{

@@ -24,10 +24,10 @@ func natsServer() System {
 			{Name: "binary", Default: "", About: "Path to the nats-server binary"},
 			{Name: "sync", Default: nats.Default, About: "When writes are fsynced: default (every two minutes) or always (before they are acknowledged; needs " + nats.AlwaysSince + " or later)"},
 			{Name: "reads", Default: nats.OfAny, About: "Which replica serves reads: any (as in NATS by default) or leader"},
-			endpointsSetting, readOnlySetting,
+			endpointsSetting, readOnlySetting, unknownQuotaSetting,
 		},
 		Footprint: footprint.Cost{Record: 120},
-		Asked:     []string{"endpoints", ReadOnly, "reads"},
+		Asked:     []string{"endpoints", ReadOnly, unknownQuotaSetting.Name, "reads"},
 		Prepare:   prepareNATS,
 		Program:   &server.Program{Name: "nats-server", Module: "github.com/nats-io/nats-server/v2", Usual: nats.Usual, Oldest: "v2.9.0", Debian: "nats-server"},
 		driver: driver{

@@ -37,10 +37,10 @@ func patroniServer() System {
 			{Name: "postgresql", Default: "", About: "PostgreSQL major version, such as 15, or its bin directory. Defaults to the one on PATH, or else the newest installed"},
 			{Name: "binary", Default: "", About: "Path to patroni or its directory. Defaults to the one on PATH"},
 			{Name: "etcd", Default: "", About: "Path to etcd or its directory. Defaults to the one on PATH"},
-			endpointsSetting, readOnlySetting, unknownRoleSetting,
+			endpointsSetting, readOnlySetting, unknownRoleSetting, unknownQuotaSetting,
 		},
 		Footprint: footprint.Cost{Record: 200},
-		Asked:     []string{"endpoints", ReadOnly, AcceptUnknownRole, "reads", "isolation"},
+		Asked:     []string{"endpoints", ReadOnly, AcceptUnknownRole, unknownQuotaSetting.Name, "reads", "isolation"},
 		Prepare:   preparePatroni,
 		Lacks: func(s map[string]string) error {
 			c, err := patroni.Parse(s)

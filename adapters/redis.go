@@ -47,10 +47,10 @@ func withSentinel(s System, persistenceURL, dataLossURL, waitURL string) System 
 		{Name: "append-only", Default: redis.Never, About: "Append-only file (AOF): no, or its fsync policy (appendfsync): everysec, always, or os (left to the kernel)"},
 		{Name: "min-replicas", Default: "0", About: "Replicas that must be connected for the master to accept writes (min-replicas-to-write)"},
 		{Name: "route", Default: "", About: "How the load reaches the master: hosts (one client knows all Sentinels) or haproxy. By default each session uses one node's Sentinel"},
-		endpointsSetting, readOnlySetting,
+		endpointsSetting, readOnlySetting, unknownQuotaSetting,
 	}
 	s.Footprint = footprint.Cost{Record: 110}
-	s.Asked = []string{"endpoints", ReadOnly, "wait"}
+	s.Asked = []string{"endpoints", ReadOnly, unknownQuotaSetting.Name, "wait"}
 	s.Prepare = func(set map[string]string) (Prepared, error) {
 		return prepareRedis(set, persistenceURL, dataLossURL, waitURL)
 	}

@@ -53,6 +53,8 @@ const ReadOnly = setup.ReadOnly
 
 var readOnlySetting = Setting{Name: ReadOnly, Default: "", About: "With true, nines sends only read probes to the cluster at the endpoints, and creates nothing in it. --read-only sets it"}
 
+var unknownQuotaSetting = Setting{Name: setup.AcceptUnknownQuota, Default: "", About: "With true, nines writes to an existing cluster even if it cannot read its quota. --accept-unknown-quota sets it"}
+
 // asConfigured is the durability guarantee of an existing cluster, whose configuration is unknown.
 const asConfigured = "depends on the cluster's configuration"
 

@@ -15,8 +15,8 @@ func withExistingFile(s System, f *sysfile.File) System {
 	if f.Client.Protocol == "maelstrom" {
 		return s
 	}
-	s.Settings = append(s.Settings, endpointsSetting, readOnlySetting)
-	s.Asked = append(f.ClientSettings(), endpointsSetting.Name, ReadOnly)
+	s.Settings = append(s.Settings, endpointsSetting, readOnlySetting, unknownQuotaSetting)
+	s.Asked = append(f.ClientSettings(), endpointsSetting.Name, ReadOnly, unknownQuotaSetting.Name)
 	if slices.Contains([]string{"mysql", "mongodb", "postgres"}, f.Client.Protocol) {
 		s.Settings, s.Asked = append(s.Settings, unknownRoleSetting), append(s.Asked, AcceptUnknownRole)
 	}

@@ -29,10 +29,10 @@ func zookeeperServer() System {
 			{Name: "sync-limit", Default: "5", About: "Ticks without contact after which a follower and the leader disconnect (syncLimit)"},
 			{Name: "session", Default: "10s", About: "Client session timeout"},
 			{Name: "reads", Default: zookeeper.Local, About: "Read mode: local (may be stale) or sync (a follower first catches up with the leader). A synced read at the leader can still miss a write that a follower has just acknowledged"},
-			endpointsSetting, readOnlySetting,
+			endpointsSetting, readOnlySetting, unknownQuotaSetting,
 		},
 		Footprint: footprint.Cost{Record: 500},
-		Asked:     []string{"endpoints", ReadOnly, "session", "reads"},
+		Asked:     []string{"endpoints", ReadOnly, unknownQuotaSetting.Name, "session", "reads"},
 		Prepare:   prepareZooKeeper,
 		Program:   &server.Program{Name: "zkServer.sh", Off: zookeeper.Debian, Ask: "version", Debian: "zookeeper"},
 		driver: driver{

@@ -62,6 +62,9 @@ func (w *Workload) Object() bench.Object { return w.kind.Object }
 // CAS reports whether the workload uses compare-and-swap.
 func (w *Workload) CAS() bool { return w.cfg.CAS > 0 || w.kind.swaps }
 
+// Overwrites reports whether the workload is known to write only to its initial keys, with values of a fixed size.
+func (w *Workload) Overwrites() bool { return w.kind.source == nil || w.kind.swaps && !w.Txns() }
+
 // Txns reports whether the workload uses transactions.
 func (w *Workload) Txns() bool { return w.kind.Txns() }
 

@@ -37,6 +37,7 @@ type Running struct {
 	nodes   map[string]*poller
 	cancel  context.CancelFunc
 	pollers sync.WaitGroup
+	brake   footprint.Brake
 	release func() // ends the claim that protects the keys from nines cleanup
 }
 
@@ -112,7 +113,11 @@ func (c *Running) Dial(ctx context.Context, name string, session uint64) (bench.
 	if err != nil {
 		return nil, err
 	}
-	return dial(ctx, c.server, &c.world, at, session)
+	client, err := c.server.Dial(ctx, at, c.world.Keys, session)
+	if err != nil {
+		return nil, err
+	}
+	return track(&c.world, c.brake.Wrap(client), at, session), nil
 }
 
 // Status implements [bench.Inspector], like [Cluster.Status].
@@ -132,7 +137,12 @@ func (c *Running) Prepare(ctx context.Context) error {
 	if c.funcs.Prepare == nil {
 		return nil
 	}
-	return c.throughAnyNode(ctx, func(ctx context.Context, at host.Place) error { return c.funcs.Prepare(ctx, at, c.world.Keys) })
+	return c.throughAnyNode(ctx, func(ctx context.Context, at host.Place) error {
+		sent := time.Now()
+		err := c.funcs.Prepare(ctx, at, c.world.Keys)
+		c.brake.Observe(ctx, sent, err)
+		return err
+	})
 }
 
 // throughAnyNode calls try for each node in turn, until it succeeds or [cleanupTimeout] has passed. It

@@ -14,6 +14,9 @@ func (c *Running) Meters() (meters []footprint.Meter) {
 	return meters
 }
 
+// Brake implements [footprint.Braked].
+func (c *Running) Brake() *footprint.Brake { return &c.brake }
+
 // Reserved implements [footprint.Reserver].
 func (c *Running) Reserved() int64 {
 	if c.funcs.Reserved != nil {

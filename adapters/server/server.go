@@ -251,10 +251,17 @@ func (c *Cluster) Dial(ctx context.Context, name string, session uint64) (bench.
 
 func dial(ctx context.Context, s Server, w *host.World, at host.Place, session uint64) (bench.Client, error) {
 	c, err := s.Dial(ctx, at, w.Keys, session)
-	if err != nil || w.Track == nil {
-		return c, err
+	if err != nil {
+		return nil, err
 	}
-	return w.Track(c, slices.Index(w.Nodes, at.Name), session), nil
+	return track(w, c, at, session), nil
+}
+
+func track(w *host.World, c bench.Client, at host.Place, session uint64) bench.Client {
+	if w.Track == nil {
+		return c
+	}
+	return w.Track(c, slices.Index(w.Nodes, at.Name), session)
 }
 
 // Status implements [bench.Inspector]. It returns the node's latest status, unless that is stale. A node

@@ -51,6 +51,7 @@ func (s *System) checkSettings() error {
 	reserved := []string{
 		"system", "label", "nodes", "guarantees", "declared-by", "definition",
 		"args", "env", "config", "endpoints", "selector", "leader-label", "read-only", "upgrade-to",
+		"accept-unknown-quota",
 	}
 	seen := make(map[string]bool)
 	for i, setting := range s.Settings {

@@ -55,6 +55,21 @@ func suspension(last, now, slept time.Duration) (results.Away, bool) {
 	return results.Away{}, false
 }
 
+// EndUnobserved ends the measured period, of which the part after since says nothing about the service.
+func (p *Prober) EndUnobserved(since time.Time, why string) {
+	t := p.tracker
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	now := t.now()
+	if t.ended.Load() {
+		now = t.length
+	}
+	if from := max(0, since.Sub(t.base)); from < now {
+		t.unobserved(results.Away{From: from, To: now, Why: why})
+	}
+	t.endAt(now)
+}
+
 // unobserved records a period that says nothing about the service. The caller holds the lock.
 func (t *tracker) unobserved(a results.Away) {
 	t.away = append(t.away, a)

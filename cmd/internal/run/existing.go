@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 
 	"nines/adapters"
@@ -13,14 +14,16 @@ import (
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/overrides"
 	"nines/internal/run/assembly"
+	"nines/internal/run/setup"
 	"nines/results"
 )
 
 // endpointFlags select an existing cluster as the system under test.
 type endpointFlags struct {
-	Endpoints   string `type:"endpoints" placeholder:"URLS" group:"Existing cluster:" help:"Comma-separated addresses or a connection string of an existing cluster to measure. Faults are limited to your own commands, run(\"…\"), and pod faults with --selector. The cluster gets probes, and no other load unless you request it. May be repeated."`
-	ReadOnly    bool   `group:"Existing cluster:" help:"With --endpoints: send only read probes, and create nothing in the cluster."`
-	Credentials string `env:"NINES_CREDENTIALS" placeholder:"FILE" group:"Existing cluster:" help:"File of NAME=VALUE lines for --endpoints or --selector, read like environment variables, such as ETCDCTL_USER=USER:PASSWORD."`
+	Endpoints          string `type:"endpoints" placeholder:"URLS" group:"Existing cluster:" help:"Comma-separated addresses or a connection string of an existing cluster to measure. Faults are limited to your own commands, run(\"…\"), and pod faults with --selector. The cluster gets probes, and no other load unless you request it. May be repeated."`
+	ReadOnly           bool   `group:"Existing cluster:" help:"With --endpoints: send only read probes, and create nothing in the cluster."`
+	AcceptUnknownQuota bool   `group:"Existing cluster:" help:"Write even if the cluster's quota cannot be read. The writes may then fill it, and make it evict or reject the application's data."`
+	Credentials        string `env:"NINES_CREDENTIALS" placeholder:"FILE" group:"Existing cluster:" help:"File of NAME=VALUE lines for --endpoints or --selector, read like environment variables, such as ETCDCTL_USER=USER:PASSWORD."`
 	cmdline.RoleFlags
 }
 
@@ -50,29 +53,37 @@ func (c *endpointFlags) check(systems []string) error {
 }
 
 // changes returns the scenario overrides for --endpoints.
-func (c *endpointFlags) changes(name string, loaded bool) []overrides.Change {
+func (c *endpointFlags) changes(name string, loaded bool) (all []overrides.Change) {
+	if c.AcceptUnknownQuota { // also for --selector
+		all = append(all, switchOn(setup.AcceptUnknownQuota))
+	}
 	if c.Endpoints == "" {
-		return nil
+		return all
 	}
 	const flag = "--endpoints"
 	nodes := "1"
 	if site, err := endpoints.Parse(c.Endpoints); err == nil { // endpointFlags.check reports a parse error
 		nodes = strconv.Itoa(len(site.Places()))
 	}
-	all := append([]overrides.Change{
+	all = slices.Concat(all, []overrides.Change{
 		{Flag: flag, Path: "systems[0].endpoints", Value: c.Endpoints},
 		{Flag: flag, Path: "host", Value: results.Endpoints, Implied: true},
 		{Flag: flag, Path: "nodes", Value: nodes, Implied: true},
-	}, withoutLoad(flag, name, loaded)...)
-	if c.ReadOnly { // recorded as --set, because an override needs a value and --read-only takes none
-		const path = "systems[0]." + adapters.ReadOnly
-		all = append(all, overrides.Change{Flag: "--set", Path: path, Value: "true", Typed: path + "=true"})
+	}, withoutLoad(flag, name, loaded))
+	if c.ReadOnly {
+		all = append(all, switchOn(adapters.ReadOnly))
 	}
 	if c.AcceptUnknownRole {
-		const path = "systems[0]." + adapters.AcceptUnknownRole
-		all = append(all, overrides.Change{Flag: "--set", Path: path, Value: "true", Typed: path + "=true"})
+		all = append(all, switchOn(adapters.AcceptUnknownRole))
 	}
 	return all
+}
+
+// switchOn sets a setting of the system to true. It is recorded as --set, because an override needs a value and the
+// setting's own flag takes none.
+func switchOn(setting string) overrides.Change {
+	path := "systems[0]." + setting
+	return overrides.Change{Flag: "--set", Path: path, Value: "true", Typed: path + "=true"}
 }
 
 // withoutLoad turns off the load of a built-in scenario unless the user requested load, because an

@@ -37,27 +37,53 @@ func announceReservation(begin startFunc, print func(line string)) startFunc {
 	}
 }
 
-// stopAtQuota cancels the trial before its writes endanger the quota of an existing cluster. The guard
-// runs until the context of the trial, ctx, ends.
-func stopAtQuota(ctx context.Context, begin startFunc, volume footprint.Volume, cancel context.CancelCauseFunc) startFunc {
-	explain := func(err error) error {
-		return fmt.Errorf("stopped writing: %w: free some space, write less, or use --read-only", err)
-	}
+// guardWrites contacts an existing cluster, and cancels the trial if the cluster refuses nines, or before the writes
+// endanger its other users. The guard runs until the context of the trial, ctx, ends.
+func guardWrites(ctx context.Context, x *assembly.Spec, begin startFunc, cancel context.CancelCauseFunc) startFunc {
+	volume, writes := x.WriteVolume()
 	return func(starting context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
 		c, err := begin(starting, report)
 		if err != nil {
+			return c, err
+		}
+		guard := &footprint.Guard{Brake: new(footprint.Brake), AcceptUnknown: x.AcceptsUnknownQuota()}
+		if writes {
+			guard.Brake = footprint.Arm(c)
+		}
+		readQuota := func() error {
+			if !x.NeedsQuotaGuard() {
+				return nil
+			}
+			return guard.ReadQuota(starting, c, volume)
+		}
+		if err := greet(starting, x, c, guard.Brake, readQuota); err != nil {
+			cancel(err)
 			return nil, err
 		}
-		guard, err := footprint.NewGuard(starting, c, volume)
-		if err != nil {
-			cancel(explain(err))
-			return nil, errors.Join(explain(err), c.Close())
+		if writes {
+			go func() {
+				if err := guard.Wait(ctx); err != nil {
+					cancel(explainStop(err))
+				}
+			}()
 		}
-		go func() {
-			if err := guard.Wait(ctx); err != nil {
-				cancel(explain(err))
-			}
-		}()
 		return c, nil
 	}
+}
+
+// explainStop adds advice to the error of a guard.
+func explainStop(err error) error {
+	if errors.As(err, new(*footprint.UnknownQuotaError)) { // it has its own
+		return fmt.Errorf("stopped writing: %w", err)
+	}
+	return fmt.Errorf("stopped writing: %w: free some space, write less, or use --read-only", err)
+}
+
+// failedForSpace returns an error if a trial that writes to an existing cluster has failed because that is out of space.
+// A load agent, or the creation of the table, can end the trial before its guard does.
+func failedForSpace(x *assembly.Spec, failure string) error {
+	if _, writes := x.WriteVolume(); writes && footprint.IsOutOfSpace(failure) {
+		return explainStop(&footprint.FullError{Sign: failure})
+	}
+	return nil
 }

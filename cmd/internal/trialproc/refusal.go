@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"time"
 
-	"nines/adapters"
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/cmd/internal/contact"
+	"nines/internal/existing/footprint"
 	"nines/internal/existing/refusal"
 	"nines/internal/run/assembly"
 	"nines/internal/run/setup"
@@ -28,27 +27,27 @@ type endpointLister interface {
 	reachedAt() []refusal.Endpoint
 }
 
-// stopIfRefused cancels the trial if a node of an existing cluster refuses nines. A trial needs all nodes,
-// and would otherwise wait for that one until it fails.
-func stopIfRefused(x *assembly.Spec, begin startFunc, cancel context.CancelCauseFunc) startFunc {
-	return func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
-		c, err := begin(ctx, report)
-		existing, ok := c.(endpointLister)
-		if err != nil || !ok || existing.reachedAt()[0].Protocol == nil {
-			return c, err
-		}
-		t := contact.Target{
-			Cluster: c, Endpoints: existing.reachedAt(), Timeout: cmp.Or(x.Scenario.Load.Abandon, bench.DefaultAbandon),
-			Writes: x.Settings[adapters.ReadOnly] != "true", Messages: setup.HasMessages(x.Scenario),
-		}
-		if err = t.CheckAll(ctx); err == nil {
-			err = t.CheckWrites(ctx)
-		}
-		if err != nil {
-			err = errors.Join(err, t.Leave(err))
-			cancel(err)
-			return nil, err
-		}
-		return c, nil
+// greet sends the first requests to an existing cluster, and calls readQuota before the first write. It returns an
+// error if a node refuses nines: a trial needs all nodes, and would otherwise wait for that one until it fails. If it
+// returns an error, it has closed the cluster.
+func greet(ctx context.Context, x *assembly.Spec, c bench.Cluster, brake *footprint.Brake, readQuota func() error) error {
+	t := contact.Target{
+		Cluster: c, Timeout: cmp.Or(x.Scenario.Load.Abandon, bench.DefaultAbandon), Writes: !x.ReadOnly(), Messages: setup.HasMessages(x.Scenario),
 	}
+	if existing, ok := c.(endpointLister); ok && existing.reachedAt()[0].Protocol != nil {
+		t.Endpoints = existing.reachedAt()
+		if err := t.CheckAll(ctx); err != nil {
+			return errors.Join(err, t.Leave(err))
+		}
+	}
+	stop := readQuota()
+	if stop == nil {
+		if err := t.CheckWrites(ctx); err != nil {
+			return errors.Join(err, t.Leave(err))
+		}
+	}
+	if stop = cmp.Or(brake.Err(), stop); stop != nil {
+		return errors.Join(explainStop(stop), c.Close())
+	}
+	return nil
 }

@@ -101,7 +101,7 @@ func (c *Request) Run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 func stopIfUnwritable(tell *progressReporter, err error) error {
 	if refused := new(refusal.Error); errors.As(err, &refused) {
 		tell.stopRun(refused)
-	} else if quota := new(footprint.QuotaError); exit.IsUnwritable(err) || errors.As(err, &quota) {
+	} else if exit.IsUnwritable(err) || footprint.Stopped(err) {
 		tell.stopRun(err)
 	}
 	return err
@@ -156,11 +156,7 @@ func runCluster(ctx context.Context, x *assembly.Spec, cfg trial.Config, files *
 	defer cancel(nil)
 	cfg.Continued = !x.Scenario.IsRegression() // a finding may need all of its episodes on one cluster
 	cfg.Start = stopOnDiskFull(cfg.Start, files.Dir(), cancel)
-	if x.NeedsQuotaGuard() {
-		volume, _ := x.WriteVolume()
-		cfg.Start = stopAtQuota(ctx, cfg.Start, volume, cancel)
-	}
-	cfg.Start = announceReservation(stopIfRefused(x, cfg.Start, cancel), tell.print)
+	cfg.Start = announceReservation(guardWrites(ctx, x, cfg.Start, cancel), tell.print)
 	cfg.Recorder = bench.Tee(cfg.Recorder, &tell.live)
 	cfg.Progress, cfg.Episode = tell.phase, tell.episode
 	reportOutages(ctx, x, &cfg, func(line string) { tell.print(x.Secrets.Message(line)) })
@@ -175,7 +171,7 @@ func runCluster(ctx context.Context, x *assembly.Spec, cfg trial.Config, files *
 	if result.Facts.Started.IsZero() { // the watchdog abandoned the trial
 		result.Facts.Started = tell.started()
 	}
-	return result, err
+	return result, cmp.Or(err, failedForSpace(x, result.Facts.Failure))
 }
 
 // moveStackToFile moves the stack trace of a recovered panic from the failure message into a file.

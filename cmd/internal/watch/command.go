@@ -24,16 +24,17 @@ type Command struct {
 	Body        string   `placeholder:"TEXT" group:"Target:" help:"With --http: text that the response body must contain."`
 	Credentials string   `env:"NINES_CREDENTIALS" placeholder:"FILE" group:"Target:" help:"File of NAME=VALUE lines, read like environment variables, such as ETCDCTL_USER, REDISCLI_AUTH or PGPASSWORD."`
 
-	Rate     float64          `placeholder:"N" group:"Probes:" help:"Limit on the requests per second, summed over all nodes, including those over new connections and for the status. Default: 100 probes per second and those on top, less for a slow service, or 5 with --exec."`
-	Wait     bool             `group:"Probes:" help:"Start even if the target is down, and measure the rest of that outage. Wrong credentials are still refused."`
-	Load     float64          `default:"0" placeholder:"OPS" group:"Probes:" help:"Additional load on the cluster, in operations per second. Default: none."`
-	Lost     bool             `group:"Probes:" help:"Count acknowledged writes that are missing at the end. Each write then creates a new key, about 180,000 per hour at the default rate."`
-	Messages bool             `group:"Probes:" help:"Publish and consume messages on a queue of the watch's own, instead of writing keys. It is for nats and drivers, and implied for rabbitmq. Lost messages are always counted."`
-	ReadOnly bool             `group:"Probes:" help:"Send only reads, and create nothing in the cluster. Outages that affect only writes are not detected."`
-	Timeout  cmdline.Duration `placeholder:"TIME" group:"Probes:" help:"How long a probe waits for its response before it fails. Default: 10s, or 2s with --tcp and 5s with --exec."`
-	Deadline cmdline.Duration `placeholder:"TIME" group:"Probes:" help:"Latency SLO. Slower responses count as degraded service and lower the success ratio, but are not an outage. Default: the timeout."`
-	Least    cmdline.Duration `placeholder:"TIME" group:"Probes:" help:"Shortest outage to report. Default: 100ms, or the shortest that the probe rate can detect."`
-	Control  string           `placeholder:"HOST:PORT" group:"Probes:" help:"A reference TCP endpoint, such as a router. While it is unreachable too, an outage is not counted against the service."`
+	Rate               float64          `placeholder:"N" group:"Probes:" help:"Limit on the requests per second, summed over all nodes, including those over new connections and for the status. Default: 100 probes per second and those on top, less for a slow service, or 5 with --exec."`
+	Wait               bool             `group:"Probes:" help:"Start even if the target is down, and measure the rest of that outage. Wrong credentials are still refused."`
+	Load               float64          `default:"0" placeholder:"OPS" group:"Probes:" help:"Additional load on the cluster, in operations per second. Default: none."`
+	Lost               bool             `group:"Probes:" help:"Count acknowledged writes that are missing at the end. Each write then creates a new key, about 180,000 per hour at the default rate."`
+	Messages           bool             `group:"Probes:" help:"Publish and consume messages on a queue of the watch's own, instead of writing keys. It is for nats and drivers, and implied for rabbitmq. Lost messages are always counted."`
+	ReadOnly           bool             `group:"Probes:" help:"Send only reads, and create nothing in the cluster. Outages that affect only writes are not detected."`
+	AcceptUnknownQuota bool             `group:"Probes:" help:"Write even if the cluster's quota cannot be read. The writes may then fill it, and make it evict or reject the application's data."`
+	Timeout            cmdline.Duration `placeholder:"TIME" group:"Probes:" help:"How long a probe waits for its response before it fails. Default: 10s, or 2s with --tcp and 5s with --exec."`
+	Deadline           cmdline.Duration `placeholder:"TIME" group:"Probes:" help:"Latency SLO. Slower responses count as degraded service and lower the success ratio, but are not an outage. Default: the timeout."`
+	Least              cmdline.Duration `placeholder:"TIME" group:"Probes:" help:"Shortest outage to report. Default: 100ms, or the shortest that the probe rate can detect."`
+	Control            string           `placeholder:"HOST:PORT" group:"Probes:" help:"A reference TCP endpoint, such as a router. While it is unreachable too, an outage is not counted against the service."`
 
 	For         cmdline.Duration `placeholder:"TIME" group:"When to stop:" help:"Stop after this time. Default: run until Ctrl-C."`
 	UntilOutage bool             `group:"When to stop:" help:"Stop when the first outage has ended."`
@@ -67,7 +68,7 @@ func (*Command) Help() string {
 			exit.OK:          "Success, including a watch that was stopped with Ctrl-C.",
 			exit.Violation:   "A breached threshold or a consistency violation.",
 			exit.Usage:       "Invalid input, or the target refused nines or did not respond at the start (see --wait).",
-			exit.Invalid:     "An invalid measurement, an inconclusive verdict or threshold, or a stop before a quota.",
+			exit.Invalid:     "An invalid measurement, an inconclusive verdict or threshold, or an early stop to protect the cluster's space.",
 			exit.Interrupted: "Interrupted before the measurement began, or by a second Ctrl-C.",
 		})
 }
@@ -76,7 +77,7 @@ func (*Command) Help() string {
 func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 	r := Request{
 		System: c.System, Endpoints: c.Endpoints, HTTP: c.HTTP, TCP: c.TCP, Exec: c.Exec, Status: c.Status, Body: c.Body,
-		Method: c.Method, Headers: c.Header, Data: c.Data, ReadOnly: c.ReadOnly, Messages: c.Messages,
+		Method: c.Method, Headers: c.Header, Data: c.Data, ReadOnly: c.ReadOnly, Messages: c.Messages, AcceptUnknownQuota: c.AcceptUnknownQuota,
 		Rate: c.Rate, Load: c.Load, Lost: c.Lost, Least: time.Duration(c.Least), For: time.Duration(c.For), UntilOutage: c.UntilOutage, Wait: c.Wait,
 		Timeout: time.Duration(c.Timeout), Deadline: time.Duration(c.Deadline),
 		AcceptUnknownRole: c.AcceptUnknownRole,

@@ -19,11 +19,15 @@ func (v *session) connect(ctx context.Context) (err error) {
 	if v.cluster, err = v.on.start(v.keys, v.journal.add); err != nil {
 		return exit.BadInput(err)
 	}
+	v.armGuard()
 	v.contact = &contact.Target{
 		Cluster: v.cluster, Endpoints: v.on.endpoints, Timeout: v.on.timeout, Writes: v.on.load != nil, Pacer: contact.NewPacer(v.on.rate),
 		Messages: v.on.consumers != nil,
 	}
 	if err := v.awaitResponse(ctx); err != nil {
+		if full := v.refuseIfFull(); full != nil {
+			return full
+		}
 		return errors.Join(err, v.contact.Leave(err))
 	}
 	if v.on.funcs.ShardMap != nil && v.contact.Responded() {
@@ -67,6 +71,9 @@ func (v *session) greet(ctx context.Context) error {
 	}
 	if err := first.CheckWrites(checks); err != nil {
 		return errors.Join(exit.BadInput(err), first.Leave(err))
+	}
+	if err := v.refuseIfFull(); err != nil {
+		return err
 	}
 	_ = first.Pacer.Wait(ctx) // the turn of the first probe; an interrupt ends the watch as it would a moment later
 	return nil

@@ -17,16 +17,40 @@ import (
 	"nines/internal/existing/footprint"
 )
 
-// checkQuota reads the cluster's quota before the first write, and refuses a cluster that is nearly full.
-func (v *session) checkQuota(ctx context.Context) (err error) {
-	if v.guard = new(footprint.Guard); v.on.volume().Negligible() {
+// armGuard makes a watch that writes stop when the cluster is out of space. It is called before the first request.
+func (v *session) armGuard() {
+	v.guard = &footprint.Guard{Brake: new(footprint.Brake), Spacing: v.on.budget.quota, AcceptUnknown: v.AcceptUnknownQuota}
+	if v.on.load != nil || len(v.HTTP) > 0 && !v.safeMethod() {
+		v.guard.Brake = footprint.Arm(v.cluster)
+	}
+}
+
+// checkQuota reads the cluster's quota before the first write, and refuses a cluster that is nearly full or withholds
+// its usage.
+func (v *session) checkQuota(ctx context.Context) error {
+	if v.on.volume().Negligible() {
 		return nil
 	}
-	if v.guard, err = footprint.NewGuard(ctx, v.cluster, v.on.volume()); err != nil {
+	switch err := v.guard.ReadQuota(ctx, v.cluster, v.on.volume()); {
+	case errors.As(err, new(*footprint.QuotaError)):
 		return exit.BadInput(fmt.Errorf("%w: free some space, lower --rate, or use --read-only", err))
+	case err != nil:
+		return exit.BadInput(err)
 	}
-	v.guard.Spacing = v.on.budget.quota
 	return nil
+}
+
+// refuseIfFull closes the cluster and returns an error, if the first requests have shown that it is out of space.
+func (v *session) refuseIfFull() error {
+	full := v.guard.Brake.Err()
+	if full == nil {
+		return nil
+	}
+	advice := "free some space"
+	if v.System != "" {
+		advice += ", or use --read-only"
+	}
+	return errors.Join(exit.BadInput(fmt.Errorf("%w: %s", full, advice)), v.cluster.Close())
 }
 
 // budgetTime returns when the watch will have used up [footprint.Budget], or 0 if that does not apply.
@@ -91,7 +115,13 @@ func (v *session) supervise(w *prober.Prober, saver *checkpointer, stop func()) 
 		}
 	}
 	var all sync.WaitGroup
-	all.Go(func() { fail(v.guard.Wait(ctx)) })
+	all.Go(func() {
+		err := v.guard.Wait(ctx)
+		if full, ok := errors.AsType[*footprint.FullError](err); ok {
+			w.EndUnobserved(full.Since, "the cluster was out of space")
+		}
+		fail(err)
+	})
 	all.Go(func() {
 		tick := time.NewTicker(checkpointInterval)
 		defer tick.Stop()
@@ -115,7 +145,7 @@ func (v *session) supervise(w *prober.Prober, saver *checkpointer, stop func()) 
 		if err := context.Cause(ctx); !errors.Is(err, context.Canceled) {
 			return err
 		}
-		return nil
+		return v.guard.Brake.Err()
 	}
 }
 

@@ -169,7 +169,11 @@ func (v *session) record(ctx context.Context, files *results.Trial) (prober.Resu
 	v.refusal = endAdmission()
 	stopped := cmp.Or(v.refusal, endSupervision())
 	shown.end()
-	if v.on.consumers != nil {
+	// The application needs the space back at once, and a key that was evicted is no lost write of the cluster.
+	full := v.guard.Brake.Err() != nil
+	if full && v.on.load != nil {
+		v.display.Line("stopping: the cluster is out of space, so the data of this run is deleted without being read back")
+	} else if v.on.consumers != nil {
 		v.display.Line("stopping: draining and deleting the queue of this run")
 	} else if v.on.load != nil {
 		v.display.Line("stopping: reading back and deleting the keys that this run wrote")
@@ -178,7 +182,8 @@ func (v *session) record(ctx context.Context, files *results.Trial) (prober.Resu
 	if stopped != nil {
 		f.Interrupted = &results.Interrupted{Planned: v.For, Why: stopped.Error()}
 	}
-	if err == nil {
+	f.Cut = full && v.on.load != nil // the history lacks its final reads
+	if err == nil && !full {
 		err = v.readBack(w, files, &f)
 	}
 	if v.on.consumers != nil {

@@ -61,6 +61,7 @@ type Request struct {
 	Rate, Load           float64
 	Lost, ReadOnly       bool
 	Messages             bool
+	AcceptUnknownQuota   bool
 	Timeout, Deadline    time.Duration
 	Least, For           time.Duration
 	Wait, UntilOutage    bool

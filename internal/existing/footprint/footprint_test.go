@@ -61,12 +61,17 @@ type meters []Meter
 
 func (m meters) Meters() []Meter { return m }
 
+func newGuard(t *testing.T, cluster meters, v Volume) (*Guard, error) {
+	g := &Guard{Brake: Arm(cluster)}
+	return g, g.ReadQuota(t.Context(), cluster, v)
+}
+
 // TestGuard lets one node grow by 1% of its quota per second, while another is unreachable.
 func TestGuard(t *testing.T) {
 	for _, c := range []struct{ start, stop int64 }{{10, 40}, {70, 80}, {79, 80}, {80, 80}, {95, 95}} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			g, err := NewGuard(t.Context(), meters{
+			g, err := newGuard(t, meters{
 				func(context.Context) (Usage, error) { return Usage{}, errors.New("down") },
 				func(context.Context) (Usage, error) {
 					return Usage{Used: c.start + int64(time.Since(began)/time.Second), Limit: 100}, nil
@@ -89,7 +94,7 @@ func TestGuard(t *testing.T) {
 func TestGuardWithoutReadings(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()
-		g, err := NewGuard(t.Context(), meters{func(ctx context.Context) (Usage, error) {
+		g, err := newGuard(t, meters{func(ctx context.Context) (Usage, error) {
 			if time.Since(began) > 0 {
 				<-ctx.Done()
 			}
@@ -121,4 +126,64 @@ func TestVolume(t *testing.T) {
 			t.Errorf("%s: %q, negligible: %t; want the numbers %s", name, c.String(), c.Negligible(), c.numbers)
 		}
 	}
+}
+
+// TestGuardThatCannotRead takes the permission away at the start, or later, from one of two nodes.
+func TestGuardThatCannotRead(t *testing.T) {
+	for _, lostAfter := range []time.Duration{0, 10 * time.Second} {
+		for _, accept := range []bool{false, true} {
+			synctest.Test(t, func(t *testing.T) {
+				began, denials := time.Now(), 0
+				unlimited := func(context.Context) (Usage, error) { return Usage{}, nil }
+				cluster := meters{unlimited, func(context.Context) (Usage, error) {
+					if time.Since(began) < lostAfter {
+						return Usage{}, nil
+					}
+					denials++
+					return Usage{}, &UnknownQuotaError{"NOPERM", "grant it"}
+				}}
+				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+				defer cancel()
+				g := &Guard{Brake: Arm(cluster), AcceptUnknown: accept}
+				err := g.ReadQuota(ctx, cluster, Volume{})
+				if err == nil {
+					err = g.Wait(ctx)
+				}
+				refused := errors.As(err, new(*UnknownQuotaError)) && time.Since(began) == lostAfter
+				if refused == accept || accept && err != nil || denials != 1 {
+					t.Errorf("lost after %v, accepted %t: %v after %v and %d denials", lostAfter, accept, err, time.Since(began), denials)
+				}
+			})
+		}
+	}
+}
+
+// A cluster that is down is no reason to stop. One that takes writes and fails every reading is.
+func TestGuardThatWasNeverRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		g, err := newGuard(t, meters{func(context.Context) (Usage, error) { return Usage{}, errors.New("EOF") }}, Volume{Record: 1024})
+		if err != nil {
+			t.Fatal(err)
+		}
+		time.AfterFunc(time.Hour, func() { g.Brake.acknowledged.Add(16) })
+		if err := g.Wait(t.Context()); !errors.As(err, new(*UnknownQuotaError)) || time.Since(began).Round(time.Second) != time.Hour {
+			t.Errorf("after %v: %v; want a stop soon after the writes", time.Since(began), err)
+		}
+	})
+}
+
+func TestGuardStopsAtAnEviction(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		g, err := newGuard(t, meters{func(context.Context) (Usage, error) {
+			return Usage{Used: 1, Limit: 100, Evicted: 7 + int64(time.Since(began)/time.Minute)}, nil
+		}}, Volume{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := g.Wait(t.Context()); !errors.As(err, new(*FullError)) || g.Brake.Err() == nil || time.Since(began) != time.Minute {
+			t.Errorf("after %v: %v; want a stop at the first new eviction", time.Since(began), err)
+		}
+	})
 }

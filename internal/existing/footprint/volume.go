@@ -31,11 +31,11 @@ func (v Volume) Growth() float64 {
 	return v.NewKeys * float64(v.Record+v.ValueSize)
 }
 
+// negligible is the number of bytes that are too few to matter for any quota.
+const negligible = 16 << 10
+
 // Negligible reports whether the data stays too small to matter for any quota.
-func (v Volume) Negligible() bool {
-	const small = 16 << 10
-	return v.Growth() == 0 && v.bounded() < small
-}
+func (v Volume) Negligible() bool { return v.Growth() == 0 && v.bounded() < negligible }
 
 // Budget is how much an open-ended watch may store in a cluster whose quota is unknown.
 const Budget = 250e6

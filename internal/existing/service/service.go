@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"nines/bench"
+	"nines/internal/existing/footprint"
 	"nines/internal/existing/httppool"
 )
 
@@ -23,7 +24,11 @@ type Prober interface {
 type Cluster struct {
 	names   []string
 	probers []Prober
+	brake   footprint.Brake
 }
+
+// Brake implements [footprint.Braked], for probes that write.
+func (c *Cluster) Brake() *footprint.Brake { return &c.brake }
 
 // Add adds a node.
 func (c *Cluster) Add(name string, a Prober) {
@@ -47,7 +52,7 @@ func (c *Cluster) Dial(_ context.Context, node string, _ uint64) (bench.Client, 
 	if i < 0 {
 		return nil, fmt.Errorf("unknown node %q", node)
 	}
-	return client{c.probers[i]}, nil
+	return c.brake.Wrap(client{c.probers[i]}), nil
 }
 
 type client struct{ Prober }

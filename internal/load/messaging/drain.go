@@ -111,10 +111,7 @@ func (c *Consumers) held(ctx context.Context, node int) (what string, err error)
 		return "", err
 	}
 	defer session.Close()
-	if tracked, ok := session.(*publisher); ok {
-		session = tracked.Client
-	}
-	holder, ok := session.(Holder)
+	holder, ok := innermost(session).(Holder)
 	if !ok {
 		return "", errors.ErrUnsupported
 	}

@@ -23,6 +23,20 @@ type publisher struct {
 	id        uint64
 }
 
+// A wrapper is a session that passes its operations on to another.
+type wrapper interface{ Unwrap() bench.Client }
+
+// Unwrap implements [wrapper].
+func (p *publisher) Unwrap() bench.Client { return p.Client }
+
+// innermost returns the session of the product, which has the optional methods.
+func innermost(session bench.Client) bench.Client {
+	if w, ok := session.(wrapper); ok {
+		return innermost(w.Unwrap())
+	}
+	return session
+}
+
 // Do implements [bench.Client].
 func (p *publisher) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	switch err := p.consumers.history.Err(); {

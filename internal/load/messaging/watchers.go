@@ -108,7 +108,7 @@ func (w *watcher) run(ctx context.Context) error {
 		return fmt.Errorf("open the session of a watcher: %w", err)
 	}
 	defer session.Close()
-	watchable, ok := session.(Watchable)
+	watchable, ok := innermost(session).(Watchable)
 	if !ok {
 		return errors.New("the system's client cannot watch keys")
 	}

@@ -10,8 +10,11 @@ import (
 	"nines/internal/run/setup"
 )
 
-// checkReadOnly rejects a read-only trial that would write.
+// checkReadOnly validates the settings that limit writes, and rejects a read-only trial that would write.
 func (x *Spec) checkReadOnly() error {
+	if value := x.Settings[setup.AcceptUnknownQuota]; value != "" && value != "true" && value != "false" {
+		return fmt.Errorf("%s: %q: want true or false", setup.AcceptUnknownQuota, value)
+	}
 	switch value := x.Settings[adapters.ReadOnly]; {
 	case value == "" || value == "false":
 		return nil
@@ -55,4 +58,11 @@ func (x *Spec) WriteVolume() (v footprint.Volume, ok bool) {
 func (x *Spec) NeedsQuotaGuard() bool {
 	v, writes := x.WriteVolume()
 	return writes && (!x.Scenario.Load.None() || !v.Negligible())
+}
+
+// AcceptsUnknownQuota reports whether the trial may write although the quota cannot be read: the user has said so, or
+// its load only overwrites a few keys in place.
+func (x *Spec) AcceptsUnknownQuota() bool {
+	v, _ := x.WriteVolume()
+	return x.Settings[setup.AcceptUnknownQuota] == "true" || v.Negligible() && !v.Revisions && x.Workload.Overwrites()
 }

@@ -99,6 +99,9 @@ type Prepared struct {
 // ReadOnly names the setting with which a trial writes nothing.
 const ReadOnly = "read-only"
 
+// AcceptUnknownQuota names the setting with which a trial writes to an existing cluster whose quota cannot be read.
+const AcceptUnknownQuota = "accept-unknown-quota"
+
 // WithDefaults returns the given settings, with defaults filled in for the missing ones.
 func WithDefaults(known []Setting, given map[string]string) map[string]string {
 	if len(known) == 0 {

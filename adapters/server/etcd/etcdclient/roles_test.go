@@ -2,6 +2,7 @@ package etcdclient_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -18,7 +19,9 @@ import (
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/etcd/etcdclient"
 	"nines/bench"
+	"nines/internal/existing/footprint"
 	"nines/internal/existing/refusal"
+	"nines/internal/test/nodetest"
 )
 
 // A mockMember serves the status, reads, writes and metrics. The member with the ID N leads term N.
@@ -78,7 +81,7 @@ func (m *mockMember) serve(t *testing.T) host.Place {
 		if m.slowMetrics {
 			<-r.Context().Done()
 		}
-		fmt.Fprintf(w, "etcd_mvcc_db_total_size_in_bytes 2e+04\netcd_server_has_leader 1\netcd_server_id{server_id=\"%x\"} 1\n", m.id)
+		fmt.Fprintf(w, "etcd_mvcc_db_total_size_in_bytes 2e+04\netcd_server_quota_backend_bytes 1e+06\netcd_server_has_leader 1\netcd_server_id{server_id=\"%x\"} 1\n", m.id)
 		if m.term.Load() == m.id {
 			fmt.Fprintln(w, "etcd_server_is_leader 1")
 		}
@@ -105,7 +108,7 @@ func TestLeaderWithoutTheRoleRoot(t *testing.T) {
 			}
 		}
 	}
-	if u, err := s.Meter(places[0])(t.Context()); err != nil || u.Used != 20_000 {
+	if u, err := s.Meter(places[0])(t.Context()); err != nil || u.Used != 20_000 || u.Limit != 1e6 {
 		t.Errorf("usage %+v, %v", u, err)
 	}
 	if n := members[0].denials.Load(); n != 1 {
@@ -162,5 +165,21 @@ func TestLearnerIsBypassed(t *testing.T) {
 	write("after the promotion", home, bench.OK)
 	if got, want := fmt.Sprint(learner.puts.Load(), voter.puts.Load(), other.puts.Load()), "1 2 1"; got != want {
 		t.Errorf("writes by member: %s, want %s", got, want)
+	}
+}
+
+func TestQuotaWithoutMetrics(t *testing.T) {
+	s := etcdclient.New(etcd.Config{})
+	defer s.Close()
+	for want, m := range map[string]*mockMember{"role root": {id: 1, needsRoot: true, noMetrics: true}, "/metrics": {id: 2, noMetrics: true}} {
+		_, err := s.Meter(m.serve(t))(t.Context())
+		if unknown, ok := errors.AsType[*footprint.UnknownQuotaError](err); !ok || !strings.Contains(unknown.Fix, want) {
+			t.Errorf("got %v, want an unknown quota and the advice %q", err, want)
+		}
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	defer cancel()
+	if _, err := s.Meter(host.Place{Name: "down", Client: nodetest.Free(t)})(ctx); err == nil || footprint.Stopped(err) {
+		t.Errorf("a node that is down: %v", err)
 	}
 }

@@ -27,11 +27,12 @@ type There struct {
 	ReadOnly bool // create no bucket; must be set before the first session
 
 	access      nats.Access
-	listed      int           // the replicas that the endpoints call for
-	balanced    atomic.Bool   // an endpoint leads to several servers
-	messages    bool          // a stream takes the place of the bucket
-	creating    chan struct{} // a semaphore, held while the bucket is created or deleted
-	touched     bool          // the bucket may exist; guarded by creating
+	listed      int                         // the replicas that the endpoints call for
+	balanced    atomic.Bool                 // an endpoint leads to several servers
+	messages    bool                        // a stream takes the place of the bucket
+	creating    chan struct{}               // a semaphore, held while the bucket is created or deleted
+	touched     bool                        // the bucket may exist; guarded by creating
+	store       atomic.Pointer[serverStore] // nil until it has been measured
 	volume      footprint.Volume
 	promised    atomic.Pointer[int64]  // what other streams had reserved at the start; nil until it is known
 	maxBatch    atomic.Int64           // the server's limit on a pull request; 0 for none

@@ -2,6 +2,7 @@ package natsclient
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 
@@ -9,12 +10,13 @@ import (
 
 	"nines/adapters/host"
 	"nines/internal/existing/footprint"
+	"nines/internal/existing/reconnect"
 	"nines/internal/existing/refusal"
 	"nines/internal/load/messaging"
 )
 
-// NATS takes a stream's max_bytes from the limits of the account and of the server at once, and clients cannot
-// see the server's. So nines sets max_bytes only if the account requires it.
+// NATS takes a stream's max_bytes from the limits of the account and of the server at once, whether it is used or
+// not. Nor does that keep the other streams from filling the server. So nines sets max_bytes only if the account requires it.
 
 // Expect tells the client what will be written, before the first request.
 func (s *There) Expect(v footprint.Volume) { s.volume = v }
@@ -59,13 +61,17 @@ func (a account) usage(promised int64) footprint.Usage {
 	return footprint.Usage{Used: used, Promised: promised, Limit: a.Limits.MaxStore, Quota: "JetStream account limit"}
 }
 
-// unfilled returns the space that a stream has reserved from the limit, and does not use yet.
-func (a account) unfilled(stream *jetstream.StreamInfo) int64 {
-	c := stream.Config
+// reservedBy returns the space that a stream has reserved from the limit.
+func (a account) reservedBy(c jetstream.StreamConfig) int64 {
 	if c.Storage != jetstream.FileStorage || a.tiered && max(1, c.Replicas) != a.replicas {
 		return 0
 	}
-	return max(0, c.MaxBytes-int64(stream.State.Bytes)) * a.copies(c.Replicas)
+	return max(0, c.MaxBytes) * a.copies(c.Replicas)
+}
+
+// unfilled returns the part of that space which it does not use yet.
+func (a account) unfilled(stream *jetstream.StreamInfo) int64 {
+	return max(0, a.reservedBy(stream.Config)-int64(stream.State.Bytes)*a.copies(stream.Config.Replicas))
 }
 
 // A size is the limits of a stream or a bucket. 0 means no limit.
@@ -123,42 +129,82 @@ func (s *There) account(ctx context.Context, p *nodeConn) (a account, promised i
 // readPromised lists the streams, because the account's sum of reservations is missing before NATS 2.10, and
 // tells neither their replicas nor how full they are. It serves for a user who may not list them.
 func (p *nodeConn) readPromised(ctx context.Context, a account) (promised int64, err error) {
-	err = p.denials.during(ctx, listSubject, func(ctx context.Context) error {
-		streams := p.js.ListStreams(ctx)
-		for stream := range streams.Info() {
-			promised += a.unfilled(stream)
-		}
-		return streams.Err()
-	})
+	err = p.eachStream(ctx, func(stream *jetstream.StreamInfo) { promised += a.unfilled(stream) })
 	if isDenied(err) {
 		return max(0, int64(a.ReservedStore)*a.copies(a.replicas)-a.usage(0).Used), nil
 	}
 	return promised, err
 }
 
+func (p *nodeConn) eachStream(ctx context.Context, visit func(*jetstream.StreamInfo)) error {
+	return p.denials.during(ctx, listSubject, func(ctx context.Context) error {
+		streams := p.js.ListStreams(ctx)
+		for stream := range streams.Info() {
+			visit(stream)
+		}
+		return streams.Err()
+	})
+}
+
 const listSubject = "STREAM.LIST"
 
-// Meter returns a meter for the account's file storage, or for the bucket if that has a size limit.
+// Meter returns a meter for the bucket if that has a size limit. Otherwise it is for the file storage of the account
+// or of the server, whichever has less room.
 func (s *There) Meter(at host.Place) footprint.Meter {
-	return func(ctx context.Context) (footprint.Usage, error) {
+	return func(ctx context.Context) (u footprint.Usage, err error) {
 		p, err := s.conn(at)
 		if err != nil {
-			return footprint.Usage{}, err
+			return u, err
 		}
 		s.mu.Lock()
 		bucket, limit := s.bucket, s.size.bytes
 		s.mu.Unlock()
 		if limit == 0 || s.messages {
-			a, promised, err := s.account(ctx, p)
-			if err != nil {
-				return footprint.Usage{}, err
+			return s.storageUsage(ctx, p)
+		}
+		err = p.denials.during(ctx, "STREAM.INFO."+streamOf(bucket), func(ctx context.Context) error {
+			stream, err := p.js.Stream(ctx, streamOf(bucket))
+			if err == nil {
+				u = footprint.Usage{Used: int64(stream.CachedInfo().State.Bytes), Limit: limit, Quota: "reservation for nines"}
 			}
-			return a.usage(promised), nil
-		}
-		stream, err := p.js.Stream(ctx, streamOf(bucket))
-		if err != nil {
-			return footprint.Usage{}, err
-		}
-		return footprint.Usage{Used: int64(stream.CachedInfo().State.Bytes), Limit: limit, Quota: "reservation for nines"}, nil
+			return err
+		})
+		return u, unknownIfDenied(ctx, err)
 	}
+}
+
+func (s *There) storageUsage(ctx context.Context, p *nodeConn) (footprint.Usage, error) {
+	var (
+		a        account
+		promised int64
+	)
+	err := p.denials.during(ctx, "API.INFO", func(ctx context.Context) (err error) {
+		a, promised, err = s.account(ctx, p)
+		return err
+	})
+	if err != nil {
+		return footprint.Usage{}, unknownIfDenied(ctx, err)
+	}
+	u := a.usage(promised)
+	if a.Limits.MaxBytesRequired { // NATS has checked the size of every stream against the server's limit
+		return u, nil
+	}
+	store, err := s.serverStore(ctx, p, a)
+	switch {
+	case u.Limit > 0 && errors.As(err, new(*footprint.UnknownQuotaError)): // the operator has said what the account may use
+		return u, nil
+	case err != nil:
+		return u, err
+	case store.limit > 0 && (u.Limit <= 0 || store.usage(store.start).Allowance() < store.start.usage(promised).Allowance()/a.copies(a.replicas)):
+		return store.usage(a), nil
+	}
+	return u, nil
+}
+
+// unknownIfDenied explains the error of a request for the usage. The server's error names the subject.
+func unknownIfDenied(ctx context.Context, err error) error {
+	if isDenied(err) {
+		return &footprint.UnknownQuotaError{Cause: reconnect.Reason(ctx, err), Fix: "allow the user to publish to that subject, or to $JS.API.>"}
+	}
+	return err
 }

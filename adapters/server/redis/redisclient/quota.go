@@ -2,10 +2,12 @@ package redisclient
 
 import (
 	"context"
+	"errors"
 	"strconv"
 
 	"nines/adapters/host"
 	"nines/internal/existing/footprint"
+	"nines/internal/existing/reconnect"
 )
 
 // connectionMemory is about how much memory Redis uses for the buffers of one connection.
@@ -13,20 +15,24 @@ const connectionMemory = 48 << 10
 
 // Meter returns a meter for a node's memory. At maxmemory, Redis rejects writes or evicts keys.
 func (s *There) Meter(at host.Place) footprint.Meter {
-	denied := false // a denied command is not retried, because each attempt would appear in the ACL log
 	return func(ctx context.Context) (u footprint.Usage, err error) {
-		if denied {
-			return u, nil
-		}
-		text, err := s.client(at).Info(ctx, "memory").Result()
-		if err != nil {
-			denied = isUnavailable(err)
+		const fix = "give the user the ACL rule +info"
+		text, err := s.client(at).Info(ctx).Result() // before Redis 7, only one section can be named
+		if isUnavailable(err) {
+			return u, &footprint.UnknownQuotaError{Cause: reconnect.Reason(ctx, err), Fix: fix}
+		} else if err != nil {
 			return u, err
 		}
 		info := parseInfo(text)
-		u.Quota, u.Reserve = "maxmemory", connections*connectionMemory
-		u.Limit, _ = strconv.ParseInt(info["maxmemory"], 10, 64) // a proxy may omit maxmemory, which leaves the limit at 0
-		u.Used, err = strconv.ParseInt(info["used_memory"], 10, 64)
-		return u, err
+		if info["redis_mode"] == sentinelMode || info["server_mode"] == sentinelMode {
+			return u, errors.New("the master is not known yet")
+		}
+		limit, noLimit := strconv.ParseInt(info["maxmemory"], 10, 64)
+		used, noUsage := strconv.ParseInt(info["used_memory"], 10, 64)
+		if noLimit != nil || noUsage != nil {
+			return u, &footprint.UnknownQuotaError{Cause: "INFO lacks maxmemory or used_memory", Fix: "connect to the servers without a proxy"}
+		}
+		evicted, _ := strconv.ParseInt(info["evicted_keys"], 10, 64) // a server that does not count them has none
+		return footprint.Usage{Used: used, Limit: limit, Reserve: connections * connectionMemory, Evicted: evicted, Quota: "maxmemory"}, nil
 	}
 }
