@@ -89,6 +89,8 @@ func TestWatchRabbitMQ(t *testing.T) {
 	if r := p.end(t); r.Writes.Acknowledged == 0 || r.Writes.Lost+r.Writes.Unread+r.Messages.Unexpected > 0 || !r.Facts.Messages.Drained {
 		t.Errorf("messages %+v and %+v, drain %+v", r.Writes, r.Messages, r.Facts.Messages)
 	}
+	alarm := func() { control.Must(t, "set_vm_memory_high_watermark 0.0001") }
+	wantStopForSpace(t, alarm, "low on memory", "rabbitmq", "--endpoints", "amqp://"+address, "--rate", "20")
 	if left := control.Must(t, "list_queues --no-table-headers name"); left != "" {
 		t.Errorf("the queues %q are left", left)
 	}

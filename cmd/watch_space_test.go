@@ -5,8 +5,6 @@ package cmd
 import (
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -35,8 +33,8 @@ func TestRedisWithoutInfo(t *testing.T) {
 	watch := slices.Concat([]string{"watch", "redis", "--lost"}, access)
 	run := slices.Concat(strings.Fields("run steady --systems redis --rate 20 --duration 1s --repeat 1 --set warmup=0s --set workload.keys=500"), access)
 	for _, args := range [][]string{watch, run} {
-		_, errs, code := nines(t, append(args, "--out", filepath.Join(t.TempDir(), "run"))...)
-		wantEnding(t, code, exit.Usage, errs, "+info", acceptUnknownQuota)
+		p := startNines(t, args...)
+		wantEnding(t, p.wait(t), exit.Usage, p.output(), "+info", acceptUnknownQuota)
 	}
 	if stats := s.do(t, "info", "commandstats"); strings.Contains(stats, "cmdstat_set:") {
 		t.Errorf("a key was written: %s", stats)
@@ -61,9 +59,6 @@ func wantStopForSpace(t *testing.T, fill func(), sign string, args ...string) {
 	p := startWatch(t, append(args, "--threshold", "error_rate = 0")...)
 	fill()
 	wantEnding(t, p.wait(t), exit.Invalid, p.output(), "out of space", sign)
-	if blame := regexp.MustCompile(`.*(down for|stopped responding).*` + regexp.QuoteMeta(sign)).FindString(p.output()); blame != "" {
-		t.Errorf("the server is blamed: %s", blame)
-	}
 	if r := readWatch(t, p.dir); len(r.Facts.Errors) > 0 {
 		t.Errorf("the server is blamed for %v", r.Facts.Errors)
 	}

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -141,7 +142,7 @@ func (c *Running) Prepare(ctx context.Context) error {
 		sent := time.Now()
 		err := c.funcs.Prepare(ctx, at, c.world.Keys)
 		c.brake.Observe(ctx, sent, err)
-		return err
+		return cmp.Or(c.brake.Err(), err)
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
+	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/trialkind"
 )
 
@@ -18,6 +19,9 @@ func uncounted(run *view.Run) (notes []Message) {
 		}
 		var unobserved, until time.Duration
 		for _, a := range t.Facts.Away { // sorted by start, and may overlap
+			if a.Why == recordvalues.OutOfSpace { // the warning about the early stop covers it
+				continue
+			}
 			unobserved += max(0, min(a.To, t.Facts.Duration)-max(a.From, until)) + a.Slept
 			until = max(until, a.To)
 		}

@@ -12,6 +12,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/internal/base/humanize"
+	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // Validity checks of whether the system got the load that the scenario specifies.
@@ -110,7 +112,11 @@ func (t *trial) skippedRequests() (Gate, scope) {
 	if inferred > 0 {
 		saw += fmt.Sprintf(" It canceled another %d among equally slow requests that failed. They are in the estimated error rate, but cannot breach a threshold on it.", inferred)
 	}
-	return warning(GateSent, len(t.Forgotten) == 0 && inferred == 0, saw, "Lower the rate, or lower --timeout if requests hang."), func(p *metricPeriod) []flaws.Impact {
+	do := "Lower the rate, or lower --timeout if requests hang."
+	if slices.ContainsFunc(t.Facts.Away, func(a results.Away) bool { return a.Why == recordvalues.OutOfSpace }) {
+		do = "nines cancels its requests when the cluster is out of space, so free some."
+	}
+	return warning(GateSent, len(t.Forgotten) == 0 && inferred == 0, saw, do), func(p *metricPeriod) []flaws.Impact {
 		c, _, notGood := t.outcomes(p.load)
 		skipped := float64(record.CountBetween(t.Forgotten, p.from, p.to))
 		share := number.Ratio(skipped, skipped+float64(c.Due))

@@ -79,11 +79,11 @@ func explainStop(err error) error {
 	return fmt.Errorf("stopped writing: %w: free some space, write less, or use --read-only", err)
 }
 
-// failedForSpace returns an error if a trial that writes to an existing cluster has failed because that is out of space.
-// A load agent, or the creation of the table, can end the trial before its guard does.
-func failedForSpace(x *assembly.Spec, failure string) error {
-	if _, writes := x.WriteVolume(); writes && footprint.IsOutOfSpace(failure) {
-		return explainStop(&footprint.FullError{Sign: failure})
+// failedForSpace returns an error if a trial has failed because an existing cluster is out of space. A load agent has a
+// brake of its own, and can end the trial before its guard does.
+func failedForSpace(failure string) error {
+	if full := footprint.FullErrorIn(failure); full != nil {
+		return explainStop(full)
 	}
 	return nil
 }

@@ -171,7 +171,7 @@ func runCluster(ctx context.Context, x *assembly.Spec, cfg trial.Config, files *
 	if result.Facts.Started.IsZero() { // the watchdog abandoned the trial
 		result.Facts.Started = tell.started()
 	}
-	return result, cmp.Or(err, failedForSpace(x, result.Facts.Failure))
+	return result, cmp.Or(err, failedForSpace(result.Facts.Failure))
 }
 
 // moveStackToFile moves the stack trace of a recovered panic from the failure message into a file.

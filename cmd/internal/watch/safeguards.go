@@ -14,6 +14,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/prober"
 	"nines/internal/base/humanize"
+	"nines/internal/base/recordvalues"
 	"nines/internal/existing/footprint"
 )
 
@@ -118,7 +119,7 @@ func (v *session) supervise(w *prober.Prober, saver *checkpointer, stop func()) 
 	all.Go(func() {
 		err := v.guard.Wait(ctx)
 		if full, ok := errors.AsType[*footprint.FullError](err); ok {
-			w.EndUnobserved(full.Since, "the cluster was out of space")
+			w.EndUnobserved(full.Since, recordvalues.OutOfSpace)
 		}
 		fail(err)
 	})

@@ -169,9 +169,8 @@ func (v *session) record(ctx context.Context, files *results.Trial) (prober.Resu
 	v.refusal = endAdmission()
 	stopped := cmp.Or(v.refusal, endSupervision())
 	shown.end()
-	// The application needs the space back at once, and a key that was evicted is no lost write of the cluster.
-	full := v.guard.Brake.Err() != nil
-	if full && v.on.load != nil {
+	full, _ := errors.AsType[*footprint.FullError](v.guard.Brake.Err())
+	if full != nil && v.on.load != nil { // the application needs the space back at once
 		v.display.Line("stopping: the cluster is out of space, so the data of this run is deleted without being read back")
 	} else if v.on.consumers != nil {
 		v.display.Line("stopping: draining and deleting the queue of this run")
@@ -182,8 +181,8 @@ func (v *session) record(ctx context.Context, files *results.Trial) (prober.Resu
 	if stopped != nil {
 		f.Interrupted = &results.Interrupted{Planned: v.For, Why: stopped.Error()}
 	}
-	f.Cut = full && v.on.load != nil // the history lacks its final reads
-	if err == nil && !full {
+	f.Cut = full != nil && full.Evicted // a probe may have missed an evicted key, which is no violation
+	if err == nil && full == nil {
 		err = v.readBack(w, files, &f)
 	}
 	if v.on.consumers != nil {

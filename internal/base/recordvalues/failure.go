@@ -53,3 +53,6 @@ func FailureOf(err error) Failure {
 	}
 	return ""
 }
+
+// OutOfSpace is why the end of a watch is unobserved, from the request that found the cluster out of space.
+const OutOfSpace = "the cluster was out of space"

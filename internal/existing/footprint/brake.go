@@ -28,21 +28,33 @@ var outOfSpace = regexp.MustCompile(strings.Join([]string{
 	`OutOfDiskSpace|DiskUseThresholdExceeded`,          // MongoDB
 	`over your space quota`,                            // MongoDB Atlas
 	`during a resource alarm`,                          // RabbitMQ's connection.blocked
-	`unknown error: -125\b`,                            // ZooKeeper's QUOTAEXCEEDED, for which its library has no name
-	`\bstatus 507\b`,                                   // HTTP's Insufficient Storage
+	zooKeeperQuota,
+	`\bstatus 507\b`, // HTTP's Insufficient Storage
 }, "|"))
 
-// IsOutOfSpace reports whether the text of an error says that a server has no room for a write.
-func IsOutOfSpace(text string) bool { return outOfSpace.MatchString(text) }
+// zooKeeperQuota is the error QUOTAEXCEEDED, for which the client library has no name.
+const zooKeeperQuota = "unknown error: -125"
 
 // A FullError reports that a server is out of space. nines may have taken the last of it, so what fails from then on
 // says nothing about the server.
 type FullError struct {
-	Sign  string    // the server's error, or what else shows it
-	Since time.Time // when the request that shows it was sent
+	Sign    string    // the server's error, or what else shows it
+	Since   time.Time // when the request that shows it was sent
+	Evicted bool      // the server has dropped keys, which may be those of nines
 }
 
-func (e *FullError) Error() string { return "the cluster is out of space (" + e.Sign + ")" }
+const fullText = "the cluster is out of space ("
+
+func (e *FullError) Error() string { return fullText + e.Sign + ")" }
+
+// FullErrorIn returns the [FullError] in a failure of which only the text is left, or nil.
+func FullErrorIn(failure string) error {
+	if _, sign, ok := strings.Cut(failure, fullText); ok {
+		sign, _, _ = strings.Cut(sign, "\n")
+		return &FullError{Sign: strings.TrimSuffix(sign, ")")}
+	}
+	return nil
+}
 
 // A Brake ends the requests to a cluster at the first response which says that it is out of space. The zero value
 // does nothing, because a cluster that nines has started is measured with a full disk too. See [Arm].
@@ -100,8 +112,9 @@ func (b *Brake) pull(full *FullError) {
 // Observe takes the error of a request that was sent at the given time, and pulls the brake if the server is out of
 // space. A fatal error is about this machine, such as the disk of a driver.
 func (b *Brake) Observe(ctx context.Context, sent time.Time, err error) {
-	if err != nil && b.Err() == nil && !errors.Is(err, bench.ErrFatal) && IsOutOfSpace(err.Error()) {
-		b.pull(&FullError{reconnect.Reason(ctx, err), sent})
+	if err != nil && b.Err() == nil && !errors.Is(err, bench.ErrFatal) && outOfSpace.MatchString(err.Error()) {
+		sign := strings.Replace(reconnect.Reason(ctx, err), zooKeeperQuota, "quota exceeded", 1)
+		b.pull(&FullError{Sign: sign, Since: sent})
 	}
 }
 

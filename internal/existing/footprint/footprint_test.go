@@ -115,9 +115,9 @@ func TestVolume(t *testing.T) {
 		Volume
 		numbers string
 	}{
-		"fixed keys": {Volume{Cost{92, false}, 50, 0, 3, 8, 0}, "50 3 300"},
-		"new keys":   {Volume{Cost{92, false}, 50, 50, 3, 8, 0}, "50 180000 18"},
-		"revisions":  {Volume{Cost{92, true}, 50, 0, 3, 8, 0}, "50 18"},
+		"fixed keys": {Volume{Cost{92, false}, 50, 0, 3, 0, 8, 0}, "50 3 300"},
+		"new keys":   {Volume{Cost{92, false}, 50, 50, 3, 0, 8, 0}, "50 180000 18"},
+		"revisions":  {Volume{Cost{92, true}, 50, 0, 3, 0, 8, 0}, "50 18"},
 		"a queue":    {Volume{Rate: 50, Queue: 2e6}, "50 2"},
 	} {
 		messages.Check(t, name, c.String())
@@ -186,4 +186,17 @@ func TestGuardStopsAtAnEviction(t *testing.T) {
 			t.Errorf("after %v: %v; want a stop at the first new eviction", time.Since(began), err)
 		}
 	})
+}
+
+// A preload can fill a small quota between two readings.
+func TestGuardRefusesABurstThatDoesNotFit(t *testing.T) {
+	half := meters{func(context.Context) (Usage, error) { return Usage{Used: 500, Limit: 1000}, nil }}
+	for v, refused := range map[Volume]bool{
+		{Keys: 400, Unpaced: 400, ValueSize: 1}: true, {Keys: 200, Unpaced: 400, ValueSize: 1}: false,
+		{Keys: 400, Rate: 1000, ValueSize: 1}: true, {Keys: 400, Rate: 10, ValueSize: 1}: false,
+	} {
+		if _, err := newGuard(t, half, v); (err != nil) != refused {
+			t.Errorf("%#v: %v, want a refusal: %t", v, err, refused)
+		}
+	}
 }

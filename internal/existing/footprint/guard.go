@@ -118,7 +118,7 @@ func (g *Guard) check(ctx context.Context, n *guardedNode) (stop, failure error)
 	before, since := n.last, n.readAt
 	n.last, n.readAt = u, began
 	if !since.IsZero() && u.Evicted > before.Evicted {
-		g.Brake.pull(&FullError{"it has evicted keys to stay below its " + u.Quota, since})
+		g.Brake.pull(&FullError{Sign: "it has evicted keys to stay below its " + u.Quota, Since: since, Evicted: true})
 		return g.Brake.Err(), nil
 	}
 	if u.Limit <= 0 {
@@ -134,6 +134,10 @@ func (g *Guard) check(ctx context.Context, n *guardedNode) (stop, failure error)
 		}
 	}
 	if u.Used >= n.stopAt {
+		return full, nil
+	}
+	if burst := g.volume.burst(); since.IsZero() && u.Used+burst > u.ceiling() {
+		full.Why = fmt.Sprintf(", the first writes would take another %s", Bytes(burst))
 		return full, nil
 	}
 	return nil, nil

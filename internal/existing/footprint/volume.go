@@ -19,6 +19,7 @@ type Volume struct {
 	Rate      float64 // writes per second
 	NewKeys   float64 // writes per second that create a new key
 	Keys      uint64  // number of keys that the remaining writes overwrite
+	Unpaced   uint64  // how many of those keys may be written at once, as by a preload
 	ValueSize int
 	Queue     int64 // if the writes are messages: the most bytes that their queue holds
 }
@@ -48,6 +49,12 @@ func (v Volume) Space() int64 {
 		return Budget
 	}
 	return least + 4*int64(v.bounded()) // the guard stops at a third
+}
+
+// burst returns the bytes that the first writes to the keys may take before a [Guard] can stop them.
+func (v Volume) burst() int64 {
+	keys := min(float64(v.Keys), max(float64(v.Unpaced), backlog*v.Rate))
+	return int64(keys * float64(v.Record+v.ValueSize))
 }
 
 func (v Volume) bounded() float64 {

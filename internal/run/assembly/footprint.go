@@ -51,6 +51,13 @@ func (x *Spec) WriteVolume() (v footprint.Volume, ok bool) {
 	if !s.Load.None() || s.Workload.Preload {
 		v.Keys += s.Workload.Keys
 	}
+	switch {
+	case s.Workload.Preload:
+		v.Unpaced = s.Workload.Keys
+	case !s.Load.None() && x.Facts().Rate == 0:
+		const closedLoop = 10_000 // about what a closed loop writes between two readings of the quota, at most
+		v.Unpaced = closedLoop
+	}
 	return v, x.shared() && !x.ReadOnly()
 }
 
