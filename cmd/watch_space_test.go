@@ -9,9 +9,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
+	"nines/results"
 )
 
 const acceptUnknownQuota = "--accept-unknown-quota"
@@ -54,14 +56,16 @@ func TestRedisWithoutInfo(t *testing.T) {
 }
 
 // wantStopForSpace checks that a watch with strict thresholds has stopped, and blames nothing on the server.
-func wantStopForSpace(t *testing.T, fill func(), sign string, args ...string) {
+func wantStopForSpace(t *testing.T, fill func(), sign string, args ...string) *results.Facts {
 	t.Helper()
 	p := startWatch(t, append(args, "--threshold", "error_rate = 0")...)
 	fill()
 	wantEnding(t, p.wait(t), exit.Invalid, p.output(), "out of space", sign)
-	if r := readWatch(t, p.dir); len(r.Facts.Errors) > 0 {
+	r := readWatch(t, p.dir)
+	if len(r.Facts.Errors) > 0 {
 		t.Errorf("the server is blamed for %v", r.Facts.Errors)
 	}
+	return &r.Facts
 }
 
 // These watches overwrite a few keys, or cannot see the limit, so only the server's error stops them.
@@ -103,13 +107,18 @@ func TestOutOfSpace(t *testing.T) {
 	})
 	t.Run("http", func(t *testing.T) {
 		t.Parallel()
+		const delay = 300 * time.Millisecond // of the error; long enough for an outage
 		var full atomic.Bool
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			if full.Load() {
+				time.Sleep(delay)
 				w.WriteHeader(http.StatusInsufficientStorage)
 			}
 		}))
 		defer server.Close()
-		wantStopForSpace(t, func() { full.Store(true) }, "507", "--http", server.URL, "--method", "PUT")
+		f := wantStopForSpace(t, func() { full.Store(true) }, "507", "--http", server.URL, "--method", "PUT")
+		if !slices.ContainsFunc(f.Away, func(a results.Away) bool { return a.To == f.Duration && a.To-a.From >= delay }) {
+			t.Errorf("of %v, only %+v is not counted; want the wait for the error", f.Duration, f.Away)
+		}
 	})
 }

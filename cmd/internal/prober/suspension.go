@@ -65,7 +65,9 @@ func (p *Prober) EndUnobserved(since time.Time, why string) {
 		now = t.length
 	}
 	if from := max(0, since.Sub(t.base)); from < now {
-		t.unobserved(results.Away{From: from, To: now, Why: why})
+		period := results.Away{From: from, To: now, Why: why}
+		t.unobserved(period)
+		t.suspensions = append(t.suspensions, period)
 	}
 	t.endAt(now)
 }
