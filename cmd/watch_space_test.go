@@ -83,13 +83,17 @@ func TestOutOfSpace(t *testing.T) {
 			t.Errorf("a read-only watch has stopped: %s", reader.output())
 		}
 
-		limit("0")
-		p := startNines(t, "run", "steady", "--systems", "redis", "--endpoints", s.endpoints, "--duration", "10m")
-		clitest.Await(t, "the probes write", func() bool { return strings.Count(s.do(t, "keys", "*"), "nines/") > 1 })
-		limit("1")
-		wantEnding(t, p.wait(t), exit.Usage, p.output(), "out of space", "OOM")
-		if keys := s.do(t, "keys", "*"); keys != "" {
-			t.Errorf("keys are left: %.200s", keys)
+		run := []string{"run", "steady", "--systems", "redis", "--endpoints", s.endpoints, "--duration", "10m"}
+		const onlyAgents = "--rate 50 --set load.agents=1 --set probes.rate=0.1 --set workload.preload=false"
+		for _, more := range []string{"", onlyAgents} {
+			limit("0")
+			p := startNines(t, slices.Concat(run, strings.Fields(more))...)
+			clitest.Await(t, "the run writes", func() bool { return strings.Count(s.do(t, "keys", "*"), "nines/") > 1 })
+			limit("1")
+			wantEnding(t, p.wait(t), exit.Usage, p.output(), "stopped writing", "out of space", "OOM")
+			if keys := s.do(t, "keys", "*"); keys != "" {
+				t.Errorf("keys are left: %.200s", keys)
+			}
 		}
 	})
 	t.Run("postgresql", func(t *testing.T) {

@@ -93,6 +93,19 @@ func (b *Brake) Pulled() <-chan struct{} {
 	return b.pulled
 }
 
+// Until returns a context that also ends when the cluster is out of space.
+func (b *Brake) Until(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	go func() {
+		select {
+		case <-b.Pulled():
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	return ctx, cancel
+}
+
 // Err returns a [FullError] if the cluster is out of space, and otherwise nil.
 func (b *Brake) Err() error {
 	if full := b.full.Load(); full != nil {

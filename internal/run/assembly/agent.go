@@ -44,18 +44,14 @@ func Agent(join func(*Spec) (func(host.World) (bench.Cluster, error), error)) fu
 			return nil, fmt.Errorf("find the cluster: %w", err)
 		}
 		return func(ctx context.Context, s remote.Session) ([]byte, error) {
-			ctx, cancel := context.WithCancel(ctx)
-			defer cancel()
-			guard := footprint.Guard{Brake: new(footprint.Brake)}
+			brake := new(footprint.Brake)
 			if _, writes := x.WriteVolume(); writes {
-				guard.Brake = footprint.Arm(c)
+				brake = footprint.Arm(c)
 			}
-			go func() {
-				_ = guard.Wait(ctx) // the brake keeps the error
-				cancel()
-			}()
+			ctx, cancel := brake.Until(ctx)
+			defer cancel()
 			d, err := x.work(ctx, c, s)
-			if err = errors.Join(cmp.Or(guard.Brake.Err(), err), footprint.Leave(c)); err != nil {
+			if err = errors.Join(cmp.Or(brake.Err(), err), footprint.Leave(c)); err != nil {
 				return nil, err
 			}
 			return json.Marshal(d)
