@@ -45,13 +45,18 @@ func Agent(join func(*Spec) (func(host.World) (bench.Cluster, error), error)) fu
 		}
 		return func(ctx context.Context, s remote.Session) ([]byte, error) {
 			brake := new(footprint.Brake)
-			if _, writes := x.WriteVolume(); writes {
+			_, writes := x.WriteVolume()
+			if writes {
 				brake = footprint.Arm(c)
 			}
 			ctx, cancel := brake.Until(ctx)
 			defer cancel()
 			d, err := x.work(ctx, c, s)
-			if err = errors.Join(cmp.Or(brake.Err(), err), footprint.Leave(c)); err != nil {
+			leave := func() error { return footprint.Leave(c) }
+			if writes && ctx.Err() != nil { // no final reads follow, from which the trial could learn the agent's keys
+				leave = c.Close
+			}
+			if err = errors.Join(cmp.Or(brake.Err(), err), leave()); err != nil {
 				return nil, err
 			}
 			return json.Marshal(d)

@@ -107,6 +107,9 @@ func (s *session) performWith(ctx context.Context, send sender, key *trackedKey,
 		get := goredis.NewStringCmd(ctx, "get", key)
 		err = send(ctx, key.name, &request{command: get, kind: op.Kind})
 		r, err = decodeValue([]byte(get.Val()), err)
+		if err == nil && r.Value != bench.IdleValue && s.onWrite != nil { // a load agent may have written the key
+			s.onWrite(key.name, 1)
+		}
 	case bench.Write:
 		err = send(ctx, key.name, &request{command: newWrite(ctx, key, op, "set", key), kind: op.Kind, wait: s.wait})
 	case bench.CAS:
