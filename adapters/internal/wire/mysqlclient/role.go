@@ -117,7 +117,7 @@ func judge(ctx context.Context, c *conn, was history, sources map[string]string)
 	}
 
 	// A promoted replica may keep its settings, or even keep trying to reach its source. It differs from a replica
-	// that has merely restarted in that somebody has promoted it.
+	// that has merely restarted in that it has been promoted.
 	steps, err := c.promotion(ctx)
 	switch {
 	case err != nil:
