@@ -59,6 +59,9 @@ func (p *pool) judgeStandalone(ctx context.Context, c *mongo.Client, role *datab
 		return nil
 	}
 	member, known := p.cluster.standalones.Load(role.ServerID)
+	if p.cluster.replicated.Load() { // a client that was idle during the restart reconnects without [config.check]
+		member, known = true, true
+	}
 	if !known {
 		const db, name = "local", "system.replset"
 		r, err := p.cluster.rightsOf(ctx, c)

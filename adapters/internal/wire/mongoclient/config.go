@@ -209,7 +209,7 @@ func (c *config) check(node event.ServerDescription) error {
 	if node.SetName != "" {
 		c.cluster.replicated.Store(true)
 	} else if node.Kind == standaloneKind && c.cluster.existing && c.cluster.replicated.Load() {
-		return errStandalone // before any request of this connection, and whatever the user may read
+		return errStandalone // before any request of this client, and whatever the user may read
 	}
 	if c.seeds > 0 && !c.checked.Load() && len(node.Hosts) > c.seeds {
 		return refusal.Unsuitable(fmt.Errorf("any of %s can become the primary, and nines connects only to the hosts that you name: "+
