@@ -54,6 +54,8 @@ type Role struct {
 	// ServerID distinguishes two writable servers from two addresses of one server. It is set if a
 	// writable server may be a misconfigured replica, whose replication a write could break.
 	ServerID string
+	// Unelected is true for a user's server that no election has made the primary: it merely accepts writes.
+	Unelected bool
 	// Primary is the primary's host:port according to this node, or "".
 	Primary string
 	// NamesPrimary is true if a replica reports Primary whenever it knows one.

@@ -221,7 +221,7 @@ func TestPrimaryStaysWhileItIsWritable(t *testing.T) {
 		"down":    func(n *fakeNode) { n.down = true },
 	} {
 		current, returning := standalone("a"), standalone("b")
-		returning.down = true
+		returning.down, returning.role.Unelected = true, true
 		c := joinFakes(t, database.Access{}, current, returning)
 		c.wantServed("n1", 0)
 		returning.down = false
@@ -232,5 +232,19 @@ func TestPrimaryStaysWhileItIsWritable(t *testing.T) {
 		end(current)
 		_, _ = c.Status(t.Context(), place(0)) // it may be down
 		c.wantServed("n2", 1)
+	}
+}
+
+// A partitioned primary of Group Replication stays writable, although its commits hang.
+func TestElectedPrimaryTakesOverFromOneThatIsStillWritable(t *testing.T) {
+	partitioned, elected := standalone("a"), standalone("b")
+	elected.role.Writable = false
+	c := joinFakes(t, database.Access{}, partitioned, elected)
+	c.wantServed("n1", 0, 1)
+	elected.role.Writable = true
+	c.wantServed("n2", 1)
+	before := partitioned.writes
+	if _, err := c.send(0, bench.Write); err != nil || partitioned.writes != before {
+		t.Errorf("the former primary got %d further writes: %v", partitioned.writes-before, err)
 	}
 }

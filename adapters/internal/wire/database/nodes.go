@@ -139,9 +139,9 @@ func (s *nodes) askRole(ctx context.Context, n *node, p Pool) (Role, error) {
 
 // behindPrimary returns a role as it applies while another server is still the primary. A former primary or a replica
 // may come back from a restart as writable, so the primary changes only when it is demoted or stops responding.
-// The caller holds s.mu.
+// An elected primary takes over at once, because its partitioned predecessor may stay writable. The caller holds s.mu.
 func (s *nodes) behindPrimary(n *node, role Role) Role {
-	if !role.Writable || role.ServerID == "" {
+	if !role.Writable || !role.Unelected {
 		return role
 	}
 	for _, other := range s.byName {

@@ -41,7 +41,7 @@ func (p *pool) Role(ctx context.Context) (database.Role, error) {
 		role = database.Role{Writable: hello.Writable, NamesPrimary: true, Primary: hello.Primary}
 		isRouter := hello.Message == "isdbgrid"
 		if hello.Writable && hello.Set == "" && !isRouter && p.cluster.existing {
-			role.ServerID = hello.Topology.Process.Hex()
+			role.ServerID, role.Unelected = hello.Topology.Process.Hex(), true
 			if err := p.judgeStandalone(ctx, c, &role); err != nil {
 				return err
 			}

@@ -58,6 +58,7 @@ func (g *guard) role(ctx context.Context, c *conn) (database.Role, error) {
 	if c.isMultiPrimary() {
 		role.ServerID = ""
 	}
+	role.Unelected = !c.isGalera() && !c.hasGroup()
 	g.mu.Lock()
 	if uuid := c.variables["server_uuid"]; uuid != "" {
 		g.binaryLogs[uuid] = c.variables["log_bin_basename"]
