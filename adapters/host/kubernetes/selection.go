@@ -39,11 +39,10 @@ func (c *Cluster) Select(ctx context.Context, t *Theirs) (*Selection, error) {
 	return s, nil
 }
 
-// Describe returns the names of the pods at the start, of their leader, and of those whose data would not
-// survive their replacement.
-func (s *Selection) Describe() (pods []string, leader string, withoutVolume []string) {
+// Describe returns the names of the pods at the start, and of their leader.
+func (s *Selection) Describe() (pods []string, leader string) {
 	leader, _ = s.leaderOf(s.first) // Select has already checked the leader label
-	return namesOf(s.first), leader, namesOf(slices.DeleteFunc(slices.Clone(s.first), func(p *api.Pod) bool { return p.LossOnReplacement() == "" }))
+	return namesOf(s.first), leader
 }
 
 func checkOwners(pods []*api.Pod) error {

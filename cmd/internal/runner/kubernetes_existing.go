@@ -82,7 +82,7 @@ func selectedPods(ctx context.Context, target *kubetarget.Target, p assembly.Tri
 	if err != nil {
 		return g, err
 	}
-	g.Pods, g.Leader, _ = pods.Describe()
+	g.Pods, g.Leader = pods.Describe()
 	return g, target.ExpectPods(g.Selector, len(g.Pods))
 }
 

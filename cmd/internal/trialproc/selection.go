@@ -52,7 +52,7 @@ func joinSelected(x *assembly.Spec) (func(host.World) (bench.Cluster, error), er
 			return nil, err
 		}
 		var labels *labelEvents
-		if _, leader, _ := pods.Describe(); leader != "" && len(w.Nodes) == 1 {
+		if _, leader := pods.Describe(); leader != "" && len(w.Nodes) == 1 {
 			labels = &labelEvents{endpoint: w.Nodes[0], report: w.Events}
 			w.Events = labels.filter
 		}
