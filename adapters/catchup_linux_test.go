@@ -46,7 +46,7 @@ faults:
   - {at: 1s, for: 12s, fault: "rate(n3, 700KB/s)"}
   - {at: 2s, for: 6s, fault: %s}`
 
-// On a busy machine the client's polls are rare, so the range that they allow is wide. On an idle one it must be narrow.
+// On a busy machine the client's polls are rare, and may prove nothing. On an idle one, the range that they allow must be narrow.
 const (
 	anyRange    = bench.Never
 	narrowRange = 4 * time.Second
@@ -190,11 +190,17 @@ func compareCatchUp(t *testing.T, scenario string, adapter server.Server, widest
 	behind, inSync := provenPeriods(leader, replica, s.Facts.Started, tolerance)
 	least := timeWithin(behind, slack, healed, end)
 	most := end - healed - timeWithin(inSync, slack, healed, end)
-	t.Logf("n3 was out of sync for %v after healing; according to the client for %v to %v", got, least, most)
+	t.Logf("n3 was out of sync for %v ± %v after healing; according to %d polls of it and %d of the leader, for %v to %v",
+		got, slack, len(replica), len(leader), least, most)
 	if got < least || got > most {
 		t.Errorf("n3 was out of sync for %v, want %v to %v as the client measured", got, least, most)
 	}
-	if least < 2*time.Second || most-least > widest {
+	// The scenario ensures this, so the test can fail even if a busy machine leaves the client with too few polls.
+	const shortest = 2 * time.Second
+	if got+slack < shortest {
+		t.Errorf("n3 was out of sync for %v ± %v, although its link was too slow for 5 s", got, slack)
+	}
+	if widest != anyRange && (least < shortest || most-least > widest) {
 		t.Errorf("the %d polls of n3 allow %v to %v, want several seconds and a range of at most %v", len(replica), least, most, widest)
 	}
 }
