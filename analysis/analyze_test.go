@@ -221,12 +221,10 @@ func TestAFailedClientIsNotAnOutage(t *testing.T) {
 		kind recordvalues.Failure
 		text string
 	}
-	const older = "load: the client has failed: the driver for n1 hangs"
 	for failure, measured := range map[ending]bool{
-		{"", "faults: n1 did not restart"}:               true,
-		{"", older}:                                      false,
-		{recordvalues.ClientFailed, "any text"}:          false,
-		{recordvalues.NotHealed, "a log says: " + older}: true,
+		{"", "faults: n1 did not restart"}:                            true,
+		{recordvalues.ClientFailed, "any text"}:                       false,
+		{recordvalues.NotHealed, "a log says: the client has failed"}: true,
 	} {
 		in := recordtest.WithOutages(nil, recordtest.Sec(4, 20))
 		for _, op := range in.Samples { // add a workload that fares like the probes

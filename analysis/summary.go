@@ -57,8 +57,7 @@ type Summary struct {
 	Shares       []Share `json:"availability_by"`  // success ratio by kind, by node, and by node during each fault
 	Alerts       []Alert `json:"burn_alerts"`      // burn-rate alerts that an SLO would have raised
 
-	// QuickErrors counts the requests that failed without waiting in a queue. It is nil if none failed, and in the
-	// summaries of earlier releases.
+	// QuickErrors counts the requests that failed without waiting in a queue. It is nil if none failed.
 	QuickErrors *uint64 `json:"quick_errors,omitempty"`
 
 	Gaps     Outages   `json:"gaps"`                     // the full outages: no probe, or no request of the workload, succeeded
@@ -82,7 +81,7 @@ type Summary struct {
 	Thinned   *Thinned    `json:"thinned,omitempty"`   // set if the trial was too long to load fully
 
 	// UnnecessaryElections counts those of Changes that replaced a running leader which had a running quorum, and
-	// that no fault asked for. It is 0 in older files.
+	// that no fault asked for.
 	UnnecessaryElections int `json:"unnecessary_elections,omitempty"`
 
 	Responses Responses `json:"responses,omitzero"` // the latency histogram, and the requests that did no work

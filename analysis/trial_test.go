@@ -70,8 +70,28 @@ func TestKnown(t *testing.T) {
 	if err := os.Chtimes(filepath.Join(dir, results.FaultsFile), later, later); err != nil {
 		t.Fatal(err)
 	}
+	if _, ok := Known(dir, "this program"); !ok {
+		t.Error("not known, though only the time of a file has changed")
+	}
+	for _, name := range []string{results.FaultsFile, results.FactsFile, results.TrialSummaryFile, results.LatencyFile, results.StampFile} {
+		path := filepath.Join(dir, name)
+		was, err := os.ReadFile(path)
+		if err := errors.Join(err, os.WriteFile(path, append(was, '\n'), 0o644)); err != nil {
+			t.Fatal(err)
+		}
+		if _, ok := Known(dir, "this program"); ok {
+			t.Errorf("known, though %s has changed", name)
+		}
+		if err := os.WriteFile(path, was, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want.Facts.Deadline *= 2
+	if err := results.ReplaceFacts(dir, &want.Facts); err != nil {
+		t.Fatal(err)
+	}
 	if _, ok := Known(dir, "this program"); ok {
-		t.Error("known, though the faults are others")
+		t.Error("known, though the facts were replaced")
 	}
 }
 

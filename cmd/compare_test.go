@@ -3,6 +3,8 @@ package cmd
 import (
 	"encoding/json"
 	"fmt"
+	"math"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,9 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/analysis"
 	"nines/analysis/compare"
-	"nines/analysis/plot/plottest"
+	"nines/bench"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/internal/test/golden"
@@ -30,33 +31,51 @@ func toyRun(t *testing.T, systems []string, slower ...float64) string {
 	}
 	for i, factor := range slower {
 		for k, system := range systems {
-			toyTrial(t, run, plottest.Service{Name: system, Median: 2 * factor * float64(k+1), Spread: 0.3}, i+1)
+			toyTrial(t, run, system, i+1, time.Duration(2*factor*float64(k+1)*float64(time.Millisecond)), false)
 		}
 	}
 	return dir
 }
 
-// toyTrial adds a trial that has already been analyzed.
-func toyTrial(t *testing.T, run *results.Run, service plottest.Service, repeat int) {
+// toyTrial adds a trial whose requests each write a new key, and take about the median. The final reads find the keys,
+// unless the trial loses them.
+func toyTrial(t *testing.T, run *results.Run, system string, repeat int, median time.Duration, loses bool) {
 	t.Helper()
-	s := plottest.Trial(service, plottest.Config{Seconds: 2, Rate: 400, Repeat: repeat, Seed: uint64(repeat)})
-	begun, err := run.Begin(fmt.Sprintf("%s-%d", service.Name, repeat), service.Name, repeat)
+	const length, period = 4 * time.Second, 2 * time.Millisecond
+	begun, err := run.Begin(fmt.Sprintf("%s-%d", system, repeat), system, repeat)
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, err := begun.Finish(s.Facts, nil, nil)
-	if err != nil {
+	random := rand.New(rand.NewPCG(uint64(repeat), 0))
+	var all []bench.Sample
+	for class, every := range []time.Duration{bench.Main: period, bench.Probe: 5 * period} {
+		for due := time.Duration(0); due < length && every > 0; due += every {
+			id := uint64(len(all) + 1)
+			took := time.Duration(float64(median) * math.Exp(0.3*random.NormFloat64()))
+			all = append(all, bench.Sample{
+				Due: due, Sent: due, Done: due + took, Session: id, Key: id, Arg: id, Kind: bench.Write, Outcome: bench.OK, Class: bench.Class(class),
+			})
+		}
+	}
+	for _, s := range slices.Clone(all) {
+		if loses {
+			s.Arg = 0
+		}
+		end := 2 * length
+		all = append(all, bench.Sample{
+			Due: end, Sent: end, Done: end + 1, Session: 1<<32 + s.Key, Key: s.Key, Result: s.Arg, Kind: bench.Read, Outcome: bench.OK, Class: bench.Final,
+		})
+	}
+	facts := results.Facts{
+		System: system, Adapter: system, Repeat: repeat, Seed: uint64(repeat), Host: "inproc", Nodes: []string{"n1"}, Workload: "toy",
+		Guarantees: results.Guarantees{Reads: "linearizable", Durability: "everything"},
+		Duration:   length, Deadline: 100 * time.Millisecond, Abandon: 10 * time.Second, Probe: 5 * period,
+		Arrivals: "constant", Rate: float64(time.Second / period), Offered: uint64(length / period),
+	}
+	if err := begun.Samples.Record(all); err != nil {
 		t.Fatal(err)
 	}
-	s.Facts.Trial = filepath.Base(dir)
-	ok := results.Tagged{Tag: "read", Fail: int(s.Counts.Due - s.Counts.OK)}
-	for range s.Counts.OK {
-		ok.OK = append(ok.OK, results.Timed{Response: time.Duration(service.Median * float64(time.Millisecond))})
-	}
-	if err := results.WriteLatency(filepath.Join(dir, results.LatencyFile), time.Unix(1767323045, 0), []results.Tagged{ok}); err != nil {
-		t.Fatal(err)
-	}
-	if err := results.WriteJSON(filepath.Join(dir, results.TrialSummaryFile), &s); err != nil {
+	if _, err := begun.Finish(facts, nil, nil); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -199,16 +218,12 @@ func TestCompareBySystem(t *testing.T) {
 
 // Invalid trials are left out and named. Without valid trials there is nothing to compare.
 func TestCompareLeavesOut(t *testing.T) {
-	old, slow := toyRun(t, []string{"toy"}, 1), toyRun(t, []string{"toy"}, 1.5)
-	path := filepath.Join(slow, results.TrialsDir, "toy-1")
-	var s analysis.Summary
-	if err := results.ReadTrialSummary(path, &s); err != nil {
+	old, slow := toyRun(t, []string{"toy"}, 1), toyRun(t, nil)
+	run, err := results.Open(slow)
+	if err != nil {
 		t.Fatal(err)
 	}
-	s.Verdict = analysis.VerdictIllegal
-	if err := results.WriteJSON(filepath.Join(path, results.TrialSummaryFile), &s); err != nil {
-		t.Fatal(err)
-	}
+	toyTrial(t, run, "toy", 1, 3*time.Millisecond, true)
 	if left := compared(t, exit.Invalid, old, slow).LeftOut; len(left) != 1 || left[0].Side != "B" || left[0].Trial != "toy-1" {
 		t.Errorf("left out %+v", left)
 	}

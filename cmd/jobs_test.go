@@ -20,7 +20,6 @@ import (
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/results"
 )
 
 // TestJobsResume kills a run while two Redis trials run at once, and resumes it.
@@ -92,14 +91,11 @@ func failovers(b *testing.B, jobs string, repeat int) (downtimes map[string][]fl
 		b.Fatalf("%v: %s", err, out)
 	}
 	hours := time.Since(began).Hours()
-	run, err := results.Open(dir)
+	run, err := resultdir.Open(b.Context(), dir)
 	if err != nil {
 		b.Fatal(err)
 	}
-	all, err := resultdir.SummarizeAll(b.Context(), run.TrialDirs())
-	if err != nil {
-		b.Fatal(err)
-	}
+	all := run.Summaries
 	measures := episodes.Measures()
 	writes := measures[slices.IndexFunc(measures, func(m episodes.Measure) bool { return m.Full() == "out_writes_ms" })]
 	downtimes = map[string][]float64{}

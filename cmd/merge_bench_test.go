@@ -3,7 +3,6 @@
 package cmd
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"os/exec"
@@ -25,7 +24,7 @@ import (
 const recordedRepeats = 10
 
 // BenchmarkMerge merges and reports six slices of a failover in virtual time. Without their summaries, as after a
-// transfer that loses the modification times, it also analyses each trial again.
+// transfer of only the records, it also analyses each trial again.
 func BenchmarkMerge(b *testing.B) {
 	recorded := filepath.Join(b.TempDir(), "run")
 	args := []string{"run", "quickstart", "--systems", "raft,paxos", "--time", "virtual", "--duration", "6s", "--rate", "100",
@@ -77,19 +76,16 @@ func copyIntoSlices(b *testing.B, recorded string, repeats int, summaries bool) 
 			name := fmt.Sprintf("%s-%d", p.Label, repeat)
 			from, to := resultdir.TrialPath(recorded, name), resultdir.TrialPath(run.Dir(), p.Name)
 			check(os.Mkdir(to, 0o755))
-			for _, file := range []string{results.SamplesFile, results.FaultsFile, results.EventsFile, results.PositionsFile, results.LatencyFile} {
+			for _, file := range []string{results.SamplesFile, results.FaultsFile, results.EventsFile, results.PositionsFile, results.FactsFile, results.FilesFile} {
 				check(os.Link(filepath.Join(from, file), filepath.Join(to, file)))
 			}
-			renamed := []string{results.FactsFile}
+			facts, err := results.ReadFacts(to)
+			check(err)
+			facts.Trial, facts.Repeat = p.Name, p.Repeat
+			check(results.ReplaceFacts(to, &facts))
 			if summaries {
-				renamed = append(renamed, results.TrialSummaryFile)
-			}
-			for _, file := range renamed {
-				data, err := os.ReadFile(filepath.Join(from, file))
+				_, err = resultdir.Summarize(b.Context(), to)
 				check(err)
-				data = bytes.Replace(data, fmt.Appendf(nil, "%q", name), fmt.Appendf(nil, "%q", p.Name), 1)
-				data = bytes.Replace(data, fmt.Appendf(nil, `"repeat": %d`, repeat), fmt.Appendf(nil, `"repeat": %d`, p.Repeat), 1)
-				check(os.WriteFile(filepath.Join(to, file), data, 0o644))
 			}
 		}
 		check(run.End(time.Now()))

@@ -163,6 +163,19 @@ func editJSON[T any](t *testing.T, path string, change func(*T)) {
 	}
 }
 
+// editFacts changes a trial as if it had recorded other facts.
+func editFacts(t *testing.T, trial string, change func(*results.Facts)) {
+	t.Helper()
+	facts, err := results.ReadFacts(trial)
+	if err != nil {
+		t.Fatal(err)
+	}
+	change(&facts)
+	if err := results.ReplaceFacts(trial, &facts); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestMergeRefusesForeignSlices(t *testing.T) {
 	inputs := runSlices(t, 2, shortRun()...)
 	path := filepath.Join(inputs, "2", results.ManifestFile)
@@ -197,16 +210,13 @@ func TestSpeedOfUnequalMachinesIsMarked(t *testing.T) {
 	}{{"equal machines", false, false, 1000}, {"virtual time", true, false, 2000}, {"other cores", false, true, 2000}} {
 		for i, cores := range []int{1000, c.cores} {
 			trial := resultdir.TrialPath(filepath.Join(inputs, fmt.Sprint(i+1)), fmt.Sprintf("raft-%d", i+1))
-			editJSON(t, filepath.Join(trial, results.FactsFile), func(f *results.Facts) {
+			editFacts(t, trial, func(f *results.Facts) {
 				if f.Machine.Cores == 0 {
 					t.Error("the trial has not recorded its machine")
 				}
 				f.Virtual, f.Machine.Host, f.Machine.Cores = c.virtual, fmt.Sprint("runner-", i), cores
 				f.Machine.Memory = 8<<30 + uint64(i)<<20
 			})
-			if err := os.Remove(filepath.Join(trial, results.TrialSummaryFile)); err != nil && !os.IsNotExist(err) {
-				t.Fatal(err)
-			}
 		}
 		merged := t.TempDir()
 		terminal, thresholds, _ := nines(t, "merge", inputs, "--out", merged, "--threshold", "latency_p50 < 1s", "--threshold", "error_rate < 50%")

@@ -225,7 +225,7 @@ func TestReportRefuses(t *testing.T) {
 		{"half a manifest", results.ManifestFile, func(s string) string { return s[:len(s)/2] }},
 		{"manifest of schema 7", results.ManifestFile, func(s string) string { return strings.Replace(s, `"schema": 1`, `"schema": 7`, 1) }},
 		{"facts that are a list", trial + results.FactsFile, func(string) string { return "[]" }},
-		{"facts of schema 0", trial + results.FactsFile, func(s string) string { return strings.Replace(s, `"schema": 1`, `"schema": 0`, 1) }},
+		{"facts of schema 0", trial + results.FactsFile, func(s string) string { return strings.Replace(s, `"schema": 2`, `"schema": 0`, 1) }},
 		{"truncated samples", trial + results.SamplesFile, func(s string) string { return s[:len(s)-9] }},
 		{"foreign samples", trial + results.SamplesFile, func(string) string { return "PAR1 and so on PAR1" }},
 		{"foreign faults", trial + results.FaultsFile, func(string) string { return "nothing\n" }},
@@ -238,7 +238,7 @@ func TestReportRefuses(t *testing.T) {
 		write(t, path, c.change(string(text)))
 		before := derived(t, dir)
 		out, errs, code := nines(t, "report", dir)
-		if code != exit.Usage || out != "" || !strings.Contains(errs, path) {
+		if code != exit.Usage || out != "" || !strings.Contains(errs, dir) || !strings.Contains(errs, filepath.Base(path)) {
 			t.Errorf("%s: exit code %d: %s", c.name, code, errs)
 		}
 		messages.Check(t, c.name, errs)

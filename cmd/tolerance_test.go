@@ -1,9 +1,7 @@
 package cmd
 
 import (
-	"bytes"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -125,18 +123,7 @@ func refutingFaults(s *analysis.Summary) (faults []string) {
 // regenerated report must show the faults that refute this. It returns the summary.
 func checkFalseGuarantee(t *testing.T, dir string) string {
 	t.Helper()
-	path := filepath.Join(resultdir.TrialPath(dir, "etcdraft,nodes=3-1"), results.FactsFile)
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	bold := bytes.Replace(text, []byte(`"serve": 2`), []byte(`"serve": 1`), 1)
-	if bytes.Equal(bold, text) {
-		t.Fatalf("no theory in %s", text)
-	}
-	if err := os.WriteFile(path, bold, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	editFacts(t, resultdir.TrialPath(dir, "etcdraft,nodes=3-1"), func(f *results.Facts) { f.Tolerance.Serve = 1 })
 	out, _ := exitsWith(t, exit.OK, "report", dir)
 	// Only two faults refute the guarantee: killing both followers, and isolating the leader.
 	s := recordedSummary(t, dir, "etcdraft,nodes=3-1")

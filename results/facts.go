@@ -16,6 +16,10 @@ import (
 // Schema is the format version of the files in a results directory. Readers reject other versions.
 const Schema = 1
 
+// FactsSchema takes the place of [Schema] for trial.json, whose earlier versions [ReadFacts] migrates. From version 2, a
+// trial also has a [FilesFile].
+const FactsSchema = 2
+
 // Facts is the content of trial.json: a trial's configuration and the measurements that are not in its
 // samples.
 type Facts struct {
@@ -36,7 +40,7 @@ type Facts struct {
 	Serving    []string          `json:"serving,omitempty"` // the nodes that served requests at the start, if the others refused or ignored them; the workload then went to whichever node served
 	Started    time.Time         `json:"started"`           // wall-clock time of the base instant, the start of the measured period
 
-	// Machine is the machine that ran nines. In older files it is empty, and that of the manifest applies.
+	// Machine is the machine that ran nines.
 	Machine recordvalues.Machine `json:"machine,omitzero"`
 
 	// Implementation is set for a library or a reference implementation.
@@ -44,7 +48,7 @@ type Facts struct {
 	// Departures are the options in which an in-process library ran with other values than its defaults.
 	Departures []recordvalues.Departure `json:"departures,omitempty"`
 
-	// Scenario has the scenario fields that differed from their defaults. It is nil in older files, and without a scenario.
+	// Scenario has the scenario fields that differed from their defaults. It is nil without a scenario.
 	Scenario *recordvalues.Scenario `json:"scenario,omitempty"`
 
 	// CPULimit is the quota that every node had for the whole trial, in CPUs, or 0 for none.
@@ -135,7 +139,7 @@ type Facts struct {
 	Notes   map[string]string `json:"notes,omitempty"`   // such as how long convergence took
 
 	// FailureKind classifies Failure: unavailable, unsupported, client, not-healed, node or load. It is empty for any
-	// other failure, and in older files.
+	// other failure.
 	FailureKind recordvalues.Failure `json:"failure_kind,omitempty"`
 
 	Interrupted *Interrupted `json:"interrupted,omitempty"` // set if the user interrupted the measured period

@@ -69,7 +69,10 @@ func EncodeJSON(w io.Writer, v any) error {
 func ReadJSON(path, what string, v any) error { return readJSON(path, what, v) }
 
 // readJSON checks a JSON file's schema version and decodes the file into v.
-func readJSON(path, what string, v any) error {
+func readJSON(path, what string, v any) error { return readVersioned(path, what, Schema, v) }
+
+// readVersioned is [readJSON] for a file whose schema versions run from 1 to newest.
+func readVersioned(path, what string, newest int, v any) error {
 	b, err := os.ReadFile(path)
 	if err != nil {
 		return fmt.Errorf("read %s: %w", what, err)
@@ -78,7 +81,7 @@ func readJSON(path, what string, v any) error {
 	if err != nil {
 		return &FormatError{path, fmt.Sprintf("not a %s: %v", what, err)}
 	}
-	if err := checkSchema(path, what, schema); err != nil {
+	if err := checkSchemaUpTo(path, what, schema, newest); err != nil {
 		return err
 	}
 	if err := json.Unmarshal(b, v); err != nil {
@@ -101,12 +104,14 @@ func schemaOf(b []byte) (*int, error) {
 	return head.Schema, err
 }
 
-func checkSchema(path, what string, got *int) error {
+func checkSchema(path, what string, got *int) error { return checkSchemaUpTo(path, what, got, Schema) }
+
+func checkSchemaUpTo(path, what string, got *int, newest int) error {
 	switch {
 	case got == nil:
 		return &FormatError{path, fmt.Sprintf("not a %s: it has no schema version", what)}
-	case *got != Schema:
-		return &FormatError{path, fmt.Sprintf("a %s of schema %d; this version of nines reads schema %d", what, *got, Schema)}
+	case *got < 1 || *got > newest:
+		return &FormatError{path, fmt.Sprintf("a %s of schema %d; this version of nines reads schema %d", what, *got, newest)}
 	}
 	return nil
 }

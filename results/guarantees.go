@@ -49,7 +49,7 @@ type Guarantees struct {
 	Source string `json:"source,omitempty"`
 	// Declared holds the guarantees that the scenario gave. The fields above already reflect them.
 	Declared Declared `json:"declared,omitzero"`
-	// Design has what the reports need to know about a built-in system. It is empty in older files.
+	// Design has what the reports need to know about a built-in system.
 	Design recordvalues.Design `json:"design,omitzero"`
 }
 

@@ -3,7 +3,6 @@ package results
 import (
 	"bytes"
 	"math/rand/v2"
-	"strings"
 	"testing"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -54,19 +53,5 @@ func TestHdrLogMatchesLibrary(t *testing.T) {
 	}
 	if err := hdrhistogram.New(1, hdrMax, hdrDigits).RecordValue(hdrHighest + 1); err == nil {
 		t.Error("the library has a place for more")
-	}
-}
-
-// TestReadLatencyWithoutBase reads the log that earlier releases wrote for an imported history.
-func TestReadLatencyWithoutBase(t *testing.T) {
-	const log = `#[Histogram log format version 1.3]
-#[StartTime: -62135596800 (seconds since epoch), 0001-01-01T00:00:00Z]
-"StartTimestamp","Interval_Length","Interval_Max","Interval_Compressed_Histogram"
-Tag=read,-62135596800.000000,1.000000,1.900543,HISTFAAAACt42pJpmSzMwMDAwgABzFCakYGB2c1gxwIG+w8Qgb97GJkAAQAA//9mJQYL
-Tag=read,-62135596799.000000,1.000000,2.101247,HISTFAAAACt42pJpmSzMwMDAwgABzFCakYGB2c1gxwIG+w8QgcYDjEyAAAAA//9kQQWT
-`
-	sums, err := ReadLatency("log", strings.NewReader(log))
-	if err != nil || sums["read"].TotalCount() != 2 {
-		t.Fatalf("%v, %v", sums, err)
 	}
 }

@@ -1,7 +1,6 @@
 package results
 
 import (
-	"bufio"
 	"cmp"
 	"fmt"
 	"io"
@@ -38,19 +37,17 @@ const (
 // They are in the order of time, because readers stop at the first one beyond the range that they want.
 // base is the wall-clock time of the base instant; it is truncated to a second, because some readers
 // drop fractions. Operations that a histogram cannot hold are counted in a comment for each kind, at the end.
-func WriteLatency(path string, base time.Time, kinds []Tagged) error {
-	return WriteFile(path, func(w io.Writer) error {
-		log := hdrhistogram.NewHistogramLogWriter(w)
-		startMS := max(0, base.Truncate(time.Second).UnixMilli()) // the format has no negative times, and an imported history has no base
-		if err := writeHead(log, startMS); err != nil {
-			return err
-		}
-		intervals, err := newHdrLog(w)
-		if err != nil {
-			return err
-		}
-		return writeKinds(log, intervals, kinds, startMS)
-	})
+func WriteLatency(w io.Writer, base time.Time, kinds []Tagged) error {
+	log := hdrhistogram.NewHistogramLogWriter(w)
+	startMS := max(0, base.Truncate(time.Second).UnixMilli()) // the format has no negative times, and an imported history has no base
+	if err := writeHead(log, startMS); err != nil {
+		return err
+	}
+	intervals, err := newHdrLog(w)
+	if err != nil {
+		return err
+	}
+	return writeKinds(log, intervals, kinds, startMS)
 }
 
 func writeHead(log *hdrhistogram.HistogramLogWriter, startMS int64) error {
@@ -130,9 +127,7 @@ func earliest(all []unwritten) (first *unwritten) {
 // ReadLatency reads an HdrHistogram log and returns, for each tag, the sum of its intervals.
 func ReadLatency(path string, r io.Reader) (map[string]*hdrhistogram.Histogram, error) {
 	sums := map[string]*hdrhistogram.Histogram{}
-	buffered := bufio.NewReader(r)
-	skipComments(buffered)
-	in := hdrhistogram.NewHistogramLogReader(buffered)
+	in := hdrhistogram.NewHistogramLogReader(r)
 	for {
 		h, err := in.NextIntervalHistogramWithRange(0, math.MaxFloat64, true)
 		if err != nil {
@@ -149,13 +144,5 @@ func ReadLatency(path string, r io.Reader) (map[string]*hdrhistogram.Histogram, 
 		if lost := sum.Merge(h); lost > 0 {
 			return nil, &FormatError{path, fmt.Sprintf("latency log: %d values of tag %s are out of range", lost, h.Tag())}
 		}
-	}
-}
-
-// skipComments skips the comments at the start of a log. Earlier releases wrote a negative start time
-// there for an imported history, which the library cannot parse.
-func skipComments(r *bufio.Reader) {
-	for next, err := r.Peek(1); err == nil && next[0] == '#'; next, err = r.Peek(1) {
-		_, _ = r.ReadString('\n') // the next Peek fails if this does
 	}
 }

@@ -45,7 +45,10 @@ type Manifest struct {
 	// ScenarioWarnings describe the fields of the scenario that cannot mean what they say.
 	ScenarioWarnings []string `json:"scenario_warnings,omitempty"`
 
-	Kubernetes *KubernetesTarget `json:"kubernetes,omitempty"` // absent if the run does not use Kubernetes, and in older files
+	Kubernetes *KubernetesTarget `json:"kubernetes,omitempty"` // absent if the run does not use Kubernetes
+
+	// Gaps are the trials whose results are missing. They are found whenever the results are opened.
+	Gaps []Gap `json:"-"`
 
 	// Columns documents summary.csv, which cannot hold comments.
 	Columns []Column `json:"summary_csv"`

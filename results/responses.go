@@ -2,6 +2,7 @@ package results
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"time"
@@ -27,7 +28,12 @@ func ReadResponses(dir string, due uint64) (*Responses, error) {
 		return nil, fmt.Errorf("read latency log: %w", err)
 	}
 	defer f.Close()
-	kinds, err := ReadLatency(path, f)
+	return DecodeResponses(path, f, due)
+}
+
+// DecodeResponses is like [ReadResponses], but takes the content of the log. path is used only in errors.
+func DecodeResponses(path string, log io.Reader, due uint64) (*Responses, error) {
+	kinds, err := ReadLatency(path, log)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package results
 
 import (
 	"errors"
+	"io"
 	"io/fs"
 	"math"
 	"path/filepath"
@@ -21,7 +22,7 @@ func latencyLog(t *testing.T, fail int, n int, times ...time.Duration) (dir stri
 			kinds[i%2].OK = append(kinds[i%2].OK, Timed{Due: time.Duration(i) * time.Second, Response: d})
 		}
 	}
-	if err := WriteLatency(filepath.Join(dir, LatencyFile), time.Unix(1767323045, 0), kinds); err != nil {
+	if err := WriteFile(filepath.Join(dir, LatencyFile), func(w io.Writer) error { return WriteLatency(w, time.Unix(1767323045, 0), kinds) }); err != nil {
 		t.Fatal(err)
 	}
 	return dir

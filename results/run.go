@@ -37,6 +37,7 @@ const (
 	PositionsFile    = "positions.jsonl"
 	LatencyFile      = "latency.hlog"
 	TrialSummaryFile = "summary.json"
+	StampFile        = "summary.stamp" // shows whether summary.json and latency.hlog are current
 	StacksFile       = "stacks.txt"
 	NodesDir         = "nodes"
 
@@ -194,8 +195,8 @@ func (r *Run) Resume(at time.Time, kernel string) error {
 
 // readOutcome sets the entry's state from the directory of a complete trial.
 func (e *Entry) readOutcome(dir string) error {
-	var facts Facts
-	if err := readJSON(filepath.Join(dir, FactsFile), "nines trial", &facts); err != nil {
+	facts, err := ReadFacts(dir)
+	if err != nil {
 		return err
 	}
 	e.ended(facts.Failure)

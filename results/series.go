@@ -20,7 +20,8 @@ type Series struct {
 	Command []string `json:"command"` // the command that repeats the runs
 	Runs    []string `json:"runs"`    // their directories, in execution order
 
-	Slice slicing.Slice `json:"slice,omitzero"` // set if each run is only one slice
+	Claims bool          `json:"claims,omitempty"` // the runs test the claims in [ClaimsFile]
+	Slice  slicing.Slice `json:"slice,omitzero"`   // set if each run is only one slice
 }
 
 // CreateSeries creates the directory of a series. It fails if dir exists and is not empty.

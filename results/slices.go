@@ -2,7 +2,6 @@ package results
 
 import (
 	"cmp"
-	"fmt"
 
 	"nines/internal/base/humanize"
 	"nines/internal/base/recordvalues"
@@ -17,12 +16,8 @@ type MergedSlice struct {
 	ToComplete []string `json:"to_complete,omitempty"`
 }
 
-// Incomplete says why the results cover only a part of the run, because they are one slice of it or were merged
-// without some slices. Otherwise it returns "".
-func (m *Manifest) Incomplete() string {
-	if !m.Slice.IsZero() {
-		return fmt.Sprintf("this is only slice %s of a run: nines merge combines the slices, and evaluates thresholds and claims", m.Slice)
-	}
+// missingSlices says which slices a merged run lacks.
+func (m *Manifest) missingSlices() []string {
 	var missing, unfinished, parts []string
 	for _, s := range m.Merged {
 		switch {
@@ -43,9 +38,9 @@ func (m *Manifest) Incomplete() string {
 	say(missing, "is missing", "are missing")
 	say(unfinished, "did not finish", "did not finish")
 	if parts == nil {
-		return ""
+		return nil
 	}
-	return "these results cover only a part of the run: " + humanize.All(parts)
+	return []string{humanize.All(parts)}
 }
 
 // ResumeOn records the machine on which the remaining trials run.
@@ -56,8 +51,7 @@ func (r *Run) ResumeOn(here Machine) error {
 	})
 }
 
-// TrialMachine returns the machine of the run's next trial. It also stands for that of a trial from an earlier release,
-// whose [Facts] have none.
+// TrialMachine returns the machine of the run's next trial.
 func (m *Manifest) TrialMachine() recordvalues.Machine {
 	on := cmp.Or(m.ResumedOn, &m.Machine).OfTrial()
 	on.Kernel = m.kernel()

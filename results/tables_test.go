@@ -2,6 +2,7 @@ package results
 
 import (
 	"encoding/csv"
+	"io"
 	"math"
 	"os"
 	"path/filepath"
@@ -141,7 +142,8 @@ func TestLatency(t *testing.T) {
 		reads = append(reads, Timed{Due: time.Duration(2999-i) * time.Millisecond, Response: time.Duration(i+1) * time.Millisecond})
 	}
 	writes = append(writes, Timed{Due: 0, Response: 0}, Timed{Due: 1, Response: 2 * time.Hour})
-	if err := WriteLatency(path, base, []Tagged{{"read", reads, 7}, {"write", writes, 0}, {"cas", nil, 1}}); err != nil {
+	kinds := []Tagged{{"read", reads, 7}, {"write", writes, 0}, {"cas", nil, 1}}
+	if err := WriteFile(path, func(w io.Writer) error { return WriteLatency(w, base, kinds) }); err != nil {
 		t.Fatal(err)
 	}
 	b, err := os.ReadFile(path)

@@ -68,7 +68,7 @@ func (t *Trial) Dir() string { return t.dir }
 // After an error the trial has been discarded, unless dir is not empty: then the trial is complete, but
 // the manifest may not say so.
 func (t *Trial) Finish(facts Facts, faults []bench.Interval, events []bench.Event) (dir string, err error) {
-	facts.Schema, facts.Trial = Schema, t.entry.Trial
+	facts.Schema, facts.Trial = FactsSchema, t.entry.Trial
 	facts.Shared = cmp.Or(facts.Shared, t.shared)
 	facts.Machine = cmp.Or(facts.Machine, t.run.trialMachine())
 	dir = filepath.Join(t.run.dir, TrialsDir, t.entry.Trial)
@@ -98,6 +98,9 @@ func (t *Trial) complete(dir string, facts *Facts, faults []bench.Interval, even
 		WriteEvents(filepath.Join(t.dir, EventsFile), events),
 		WriteJSON(filepath.Join(t.dir, FactsFile), facts),
 	); err != nil {
+		return err
+	}
+	if err := writeFiles(t.dir); err != nil {
 		return err
 	}
 	return os.Rename(t.dir, dir)
@@ -131,10 +134,10 @@ type Record struct {
 // ReadTrial reads the files of a complete trial, except its samples and transactions.
 func ReadTrial(dir string) (Record, error) {
 	var r Record
-	if err := readJSON(filepath.Join(dir, FactsFile), "nines trial", &r.Facts); err != nil {
+	var err error
+	if r.Facts, err = ReadFacts(dir); err != nil {
 		return Record{}, err
 	}
-	var err error
 	if r.Faults, err = ReadFaults(filepath.Join(dir, FaultsFile)); err != nil {
 		return Record{}, err
 	}

@@ -34,9 +34,10 @@ type Part struct {
 
 // A Report is the content of claims.json: the claims with their verdicts.
 type Report struct {
-	Schema int     `json:"schema"`
-	File   string  `json:"file,omitempty"` // the claims file; empty for the built-in claims
-	Claims []Claim `json:"claims"`
+	Schema     int     `json:"schema"`
+	Incomplete string  `json:"incomplete,omitempty"` // what the runs lack
+	File       string  `json:"file,omitempty"`       // the claims file; empty for the built-in claims
+	Claims     []Claim `json:"claims"`
 	// AcceptPartialView means that claims on downtime are judged by the shards that were probed.
 	AcceptPartialView bool `json:"accept_partial_view,omitempty"`
 }

@@ -55,7 +55,9 @@ func (m Chosen) Runs(a, b Run) (Comparison, error) {
 	if len(c.Pairs) == 0 {
 		return c, errors.New("no system is in both runs: " + strings.Join(c.Unmatched, "; "))
 	}
-	c.Notes = slices.Concat(environmentDifferences(&a.Manifest, &b.Manifest), a.limitations("A"), b.limitations("B"))
+	c.Notes = environmentDifferences(&a.Manifest, &b.Manifest)
+	c.noteRun(&a, "A")
+	c.noteRun(&b, "B")
 	c.finish()
 	return c, nil
 }
@@ -102,7 +104,7 @@ func (m Chosen) BySystem(r Run, against string) (Comparison, error) {
 	if len(c.Pairs) == 0 {
 		return c, fmt.Errorf("%s has one system only, %s: there is nothing to compare it with", r.Dir, r.Trials[0].Summary.Facts.System)
 	}
-	c.Notes = r.limitations("this run")
+	c.noteRun(&r, "this run")
 	c.finish()
 	return c, nil
 }

@@ -1,10 +1,10 @@
 package compare
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"math"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -137,15 +137,15 @@ func TestFewTrials(t *testing.T) {
 // responseLog returns a histogram of n requests with the given response time, and fail failed ones.
 func responseLog(t *testing.T, n, fail int, took time.Duration) *results.Responses {
 	t.Helper()
-	dir := t.TempDir()
 	kind := results.Tagged{Tag: "read", Fail: fail}
 	for range n {
 		kind.OK = append(kind.OK, results.Timed{Response: took})
 	}
-	if err := results.WriteLatency(filepath.Join(dir, results.LatencyFile), time.Unix(1767323045, 0), []results.Tagged{kind}); err != nil {
+	var log bytes.Buffer
+	if err := results.WriteLatency(&log, time.Unix(1767323045, 0), []results.Tagged{kind}); err != nil {
 		t.Fatal(err)
 	}
-	r, err := results.ReadResponses(dir, uint64(n+fail))
+	r, err := results.DecodeResponses(results.LatencyFile, &log, uint64(n+fail))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -35,6 +35,8 @@ const Alpha = bounded.Alpha
 
 // A Comparison is the result of comparing two sides, with one [Pair] for each compared system.
 type Comparison struct {
+	Incomplete []string `json:"incomplete,omitempty"` // what each run lacks
+
 	A         string    `json:"a"` // A and B describe the sides
 	B         string    `json:"b"`
 	Pairs     []Pair    `json:"pairs"`

@@ -1,17 +1,12 @@
 package compare
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"nines/analysis"
-	"nines/analysis/internal/allparts"
-	"nines/internal/base/shellword"
+	"nines/analysis/stored"
 	"nines/internal/measurement/machinekind"
 	"nines/results"
 )
@@ -33,47 +28,17 @@ type Trial struct {
 	Settings []results.Variable
 }
 
-// Read loads the complete trials in the results directory dir from the output of their analysis:
-// summary.json and, if present, latency.hlog.
-func Read(dir string) (Run, error) {
-	run, err := results.Open(dir)
-	if err != nil {
-		return Run{}, err
-	}
-	r := Run{Dir: dir, Manifest: run.Manifest()}
-	for _, d := range run.TrialDirs() {
-		t, err := readTrial(d)
-		if errors.Is(err, fs.ErrNotExist) {
-			return Run{}, fmt.Errorf("%s has not been analyzed (nines report %s does it): %w", filepath.Base(d), shellword.Quote(dir), err)
-		}
+// Of returns the intact trials of a run.
+func Of(run *stored.Run) (Run, error) {
+	r := Run{Dir: run.Dir(), Manifest: run.Manifest()}
+	for i := range run.Summaries {
+		responses, err := run.Responses(&run.Summaries[i])
 		if err != nil {
 			return Run{}, err
 		}
-		t.Summary.Facts.Machine = cmp.Or(t.Summary.Facts.Machine, r.Manifest.TrialMachine())
-		r.Trials = append(r.Trials, t)
+		r.Trials = append(r.Trials, NewTrial(run.Summaries[i], responses))
 	}
-	if len(r.Trials) == 0 {
-		return Run{}, fmt.Errorf("%s has no complete trial: there is nothing to compare", dir)
-	}
-	return r, nil
-}
-
-func readTrial(dir string) (Trial, error) {
-	var s analysis.Summary
-	if err := results.ReadTrialSummary(dir, &s); err != nil {
-		return Trial{}, err
-	}
-	if s.AllParts == nil { // an earlier release did not record it
-		var err error
-		if s.AllParts, err = allparts.EndingIn(dir, &s.Facts); err != nil {
-			return Trial{}, err
-		}
-	}
-	responses, err := results.ReadResponses(dir, s.Counts.Due)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return Trial{}, err
-	}
-	return NewTrial(s, responses), nil
+	return r, run.NeedTrials("compare")
 }
 
 // NewTrial makes a Trial from its summary and its response times, which may be nil.
@@ -89,18 +54,18 @@ func (r *Run) Summaries() (all []analysis.Summary) {
 	return all
 }
 
-// limitations returns a note for each way in which the slices of a run limit a comparison. side names the run.
-func (r *Run) limitations(side string) (notes []string) {
+// noteRun records how a run limits the comparison, by what it lacks and by its machines. side names the run.
+func (c *Comparison) noteRun(r *Run, side string) {
+	if why := r.Manifest.Incomplete(); why != "" {
+		c.Incomplete = append(c.Incomplete, fmt.Sprintf("In %s, %s.", side, why))
+	}
 	var facts []*results.Facts
 	for i := range r.Trials {
 		facts = append(facts, &r.Trials[i].Summary.Facts)
 	}
-	for _, line := range append([]string{r.Manifest.Incomplete()}, machinekind.Warnings(facts)...) {
-		if line != "" {
-			notes = append(notes, fmt.Sprintf("In %s, %s.", side, line))
-		}
+	for _, line := range machinekind.Warnings(facts) {
+		c.Notes = append(c.Notes, fmt.Sprintf("In %s, %s.", side, line))
 	}
-	return notes
 }
 
 // A group holds the trials of one system in one matrix cell.

@@ -3,7 +3,6 @@ package episodes
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"nines/analysis"
 	"nines/results"
@@ -36,11 +35,6 @@ func keyOf(s *analysis.Summary, e *analysis.Episode) Key {
 func ofKnee(f *results.Facts) string {
 	if share := f.ShareOfKnee(); share > 0 {
 		return fmt.Sprintf("%.3g%% of knee", 100*share)
-	}
-	for _, v := range f.Variant { // older files record the percentage only as a matrix value
-		if v.Name == "rate" && strings.HasSuffix(v.Value, "% of knee") {
-			return v.Value
-		}
 	}
 	return ""
 }

@@ -7,10 +7,8 @@ import (
 	"nines/results"
 )
 
-// The fraction of the knee comes from the trial or, in older files, from its matrix. Systems at the same
-// fraction are in one class, whatever their rates.
+// Systems at the same fraction of their knees are in one class, whatever their rates.
 func TestOfKnee(t *testing.T) {
-	share := []results.Variable{{Name: "rate", Value: "60% of knee"}}
 	for _, c := range []struct {
 		facts results.Facts
 		want  string
@@ -18,7 +16,6 @@ func TestOfKnee(t *testing.T) {
 		{results.Facts{Rate: 960}, ""},
 		{results.Facts{Rate: 960, Knee: 3200}, "30% of knee"},
 		{results.Facts{Rate: 1000, Knee: 3200}, "31.2% of knee"},
-		{results.Facts{Rate: 1920, Variant: share}, "60% of knee"},
 		{results.Facts{Knee: 3200}, ""}, // a closed loop has no rate to compare with the knee
 	} {
 		s := analysis.Summary{Facts: c.facts, Episodes: []analysis.Episode{{Fault: "kill(leader)"}}}

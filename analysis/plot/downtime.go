@@ -104,10 +104,10 @@ func drawDowntime(dc draw.Canvas, f Format, ps []*project.Projection) {
 func yearAxis(ps []*project.Projection) (lo, hi float64) {
 	lo, hi = project.Year/1e5, project.Year/1e3
 	for _, p := range ps {
-		for hi < min(project.Year, float64(max(p.To, p.Expectation().Hi))) {
+		for hi < min(project.Year, float64(max(p.To, p.Expected.Hi))) {
 			hi *= 10
 		}
-		for from := float64(p.Expectation().Lo); lo > project.Year/1e9 && lo > from; {
+		for from := float64(p.Expected.Lo); lo > project.Year/1e9 && lo > from; {
 			lo /= 10
 		}
 	}
@@ -133,7 +133,7 @@ func ninesTicks(f Format) tickFunc {
 }
 
 func yearText(p *project.Projection) string {
-	e := p.Expectation()
+	e := p.Expected
 	switch {
 	case e.AtLeast:
 		return "at least " + yearTime(e.Lo)
@@ -163,14 +163,14 @@ func drawYear(c draw.Canvas, f Format, p *project.Projection, left, top vg.Lengt
 		drawText(c, textStyle(muted, f.Text*0.95, font.WeightNormal), vg.Point{X: c.Max.X + f.length(0.6), Y: middle - f.length(0.33)}, yearText(p))
 	}
 	half := f.length(0.6)
-	hi := float64(p.Expectation().Hi)
-	if p.Expectation().AtLeast {
+	hi := float64(p.Expected.Hi)
+	if p.Expected.AtLeast {
 		hi = project.Year
 	}
 	c.SetColor(palette[0].alpha(0.85))
-	c.Fill(box(x(float64(p.Expectation().Lo)), middle-half, x(hi), middle+half))
+	c.Fill(box(x(float64(p.Expected.Lo)), middle-half, x(hi), middle+half))
 	worstCaseMark(c, vg.Point{X: x(float64(p.To)), Y: middle})
-	if at := float64(p.Expectation().Value); at > 0 {
+	if at := float64(p.Expected.Value); at > 0 {
 		c.StrokeLine2(stroke(ink, 1, 1.6), x(at), middle-1.4*half, x(at), middle+1.4*half)
 	}
 }

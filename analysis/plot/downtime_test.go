@@ -15,11 +15,11 @@ func TestDowntime(t *testing.T) {
 	outlook := func(lo, mid, hi project.Figure) project.Outlook {
 		return project.Outlook{Lo: lo, Expected: mid, Hi: hi}
 	}
-	measured := project.Estimate{Value: 90, Lo: 80, Hi: 120}
+	measured, wide := project.Estimate{Value: 90, Lo: 80, Hi: 120}, project.Estimate{Value: 20, Lo: 20, Hi: 2400}
 	for name, ps := range map[string][]*project.Projection{
 		"two": {
 			{System: "raft (3 nodes)", From: 30, To: 18_000, Mid: outlook(60, 90, 1200), Expected: project.Expectation{Estimate: measured, Single: measured}},
-			{System: "paxos (3 nodes)", From: 20, To: 2400, Mid: outlook(20, 20, 2400)}, // from an earlier release
+			{System: "paxos (3 nodes)", From: 20, To: 2400, Mid: outlook(20, 20, 2400), Expected: project.Expectation{Estimate: wide, Single: wide}},
 		},
 		"no downtime": {{System: "calm"}},
 		"hostile":     {{System: "<b>\x00|" + strings.Repeat("long ", 60), From: 1e-9, To: 1e9, Mid: outlook(0, 1e9, 1e9)}},

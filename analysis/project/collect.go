@@ -218,8 +218,7 @@ func outageOf(t *analysis.Summary, i int, which Outage) (Episode, error) {
 	return out, nil
 }
 
-// kindOf returns the same episode for the reads or the writes alone. Older files have only gaps by kind, which then
-// stand for the SLO outage.
+// kindOf returns the same episode for the reads or the writes alone.
 func kindOf(t *analysis.Summary, e *analysis.Episode, all Episode, kind bench.Kind, which Outage) Episode {
 	gaps := e.OutReads
 	if kind == bench.Write {
@@ -235,16 +234,7 @@ func kindOf(t *analysis.Summary, e *analysis.Episode, all Episode, kind bench.Ki
 		}
 		return episodeOf(t, e, k.OutSLO, k.Inject, k.Heal, which)
 	}
-	if math.IsNaN(float64(gaps.Total)) {
-		return all
-	}
-	out := all
-	out.Outage, out.Later = inSeconds(gaps.Total), min(all.Later, inSeconds(gaps.Total))
-	out.Censored = gaps.Censored
-	if out.Outage > all.Outage+2*inSeconds(t.Gaps.Resolution) { // this kind's outage outlasts the one seen by all probes, so it ended differently
-		out.Later, out.Ended = inSeconds(gaps.Total-gaps.Longest), NotTold
-	}
-	return out
+	return all
 }
 
 // episodeOf builds an Episode from the total outage and from the longest outages before and after

@@ -260,28 +260,23 @@ func TestDependentEpisodesAreExcluded(t *testing.T) {
 	messagetest.Check(t, messages, "left out", got.LeftOut[0], "25 90 100")
 }
 
-// Writes fail for 4 s while every node serves reads. That counts as downtime, also in older files that
-// distinguish reads from writes only by gaps.
+// Writes fail for 4 s while every node serves reads. That counts as downtime.
 func TestWritesAreDown(t *testing.T) {
 	gap := func(ms analysis.MS) analysis.Stretches { return analysis.Stretches{Count: 1, Total: ms, Longest: ms} }
-	for _, old := range []bool{false, true} {
-		s := trial("raft-1", func(s *analysis.Summary) {
-			s.Facts.Deadline = 100_000_000
-			e := &s.Episodes[0]
-			e.HealFrom = 25_000
-			e.Inject, e.Heal, e.Out, e.OutSLO = analysis.Window{}, analysis.Window{}, analysis.Stretches{}, analysis.Stretches{}
-			e.OutWrites = gap(4000)
-			if !old {
-				e.ByKind = []analysis.EpKind{{Kind: "read"}, {Kind: "write", Inject: analysis.Window{SLO: analysis.Outage{Start: 5000, Length: 4000}}, OutSLO: gap(4000)}}
-			}
-		})
-		systems := Collect([]Run{{Dir: "r", Summaries: []analysis.Summary{s}}}, SLOOutage)
-		e := yearly("kill(leader)", 3)
-		e.Repair = Constant(600)
-		p := year(t, systems[0], e)
-		near(t, "E", p.Mid.Expected, 12, overlapTolerance)
-		if p.Of != Writes || len(p.Kinds) != 2 || p.Kinds[0].Expected != 0 {
-			t.Errorf("old %v: it is of %q: %+v", old, p.Of, p.Kinds)
-		}
+	s := trial("raft-1", func(s *analysis.Summary) {
+		s.Facts.Deadline = 100_000_000
+		e := &s.Episodes[0]
+		e.HealFrom = 25_000
+		e.Inject, e.Heal, e.Out, e.OutSLO = analysis.Window{}, analysis.Window{}, analysis.Stretches{}, analysis.Stretches{}
+		e.OutWrites = gap(4000)
+		e.ByKind = []analysis.EpKind{{Kind: "read"}, {Kind: "write", Inject: analysis.Window{SLO: analysis.Outage{Start: 5000, Length: 4000}}, OutSLO: gap(4000)}}
+	})
+	systems := Collect([]Run{{Dir: "r", Summaries: []analysis.Summary{s}}}, SLOOutage)
+	e := yearly("kill(leader)", 3)
+	e.Repair = Constant(600)
+	p := year(t, systems[0], e)
+	near(t, "E", p.Mid.Expected, 12, overlapTolerance)
+	if p.Of != Writes || len(p.Kinds) != 2 || p.Kinds[0].Expected != 0 {
+		t.Errorf("it is of %q: %+v", p.Of, p.Kinds)
 	}
 }

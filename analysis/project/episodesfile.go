@@ -8,7 +8,6 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
-	"nines/analysis/internal/record"
 	"nines/internal/base/humanize"
 	"nines/internal/base/quorum"
 	"nines/internal/measurement/faulteffect"
@@ -57,9 +56,10 @@ func publishedRule(g *episodes.Group, o *episodes.Observation) quorum.Rule {
 	if o.Quorum.Declared() || o.Effect != nil {
 		return o.Quorum
 	}
-	f := results.Facts{Adapter: g.Adapter}
-	f.Guarantees.Design.PrimaryAlone = o.Layout != nil && o.Layout.PrimaryAlone
-	return record.QuorumOf(&f)
+	if o.Layout != nil && o.Layout.PrimaryAlone {
+		return quorum.Of(1)
+	}
+	return results.UndeclaredQuorum(g.Adapter, nil)
 }
 
 // showsUnreplicated reports whether an observation is of a system in which each node is a shard. In the releases

@@ -31,16 +31,6 @@ type Expectation struct {
 	AtLeast bool `json:"at_least"`
 }
 
-// Expectation returns p.Expected. If p lacks it, as when it was decoded from an earlier release's JSON, the range at
-// mid rates stands in for the interval.
-func (p *Projection) Expectation() Expectation {
-	if p.Expected != (Expectation{}) || p.Mid.Expected == 0 {
-		return p.Expected
-	}
-	e := Estimate{Value: p.Mid.Expected, Lo: p.Mid.Lo, Hi: p.Mid.Hi}
-	return Expectation{Estimate: e, Single: e, Extrapolated: p.Undetermined, AtLeast: p.LowerBound}
-}
-
 // A sampledMean holds draws of a fault's mean cost, from one bound of each episode's cost. It is a Bayesian
 // bootstrap (Rubin 1981) with one more episode, which stands for what the sample missed.
 type sampledMean struct {

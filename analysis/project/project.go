@@ -38,6 +38,7 @@ func Project(s System, t Table, o Options) (*Projection, error) {
 	}
 	s.respell(classes)
 	p := &Projection{System: s.Name, Nodes: s.Nodes, Modelled: s.Modelled, Resolution: Figure(s.Resolution), SLO: Figure(o.SLO), Rates: t.Name, LeftOut: s.LeftOut}
+	p.Incomplete = o.Incomplete
 	terms, err := p.setKinds(&s, t, classes, o.Seed)
 	if err != nil {
 		return nil, fmt.Errorf("project %s: %w", s.Name, err)
@@ -204,7 +205,7 @@ func (p *Projection) setRange() {
 	}
 	p.MostNines, p.LeastNines = Figure(Nines(float64(p.From)/Year)), Figure(Nines(float64(p.To)/Year))
 	switch budget := (1 - p.SLO) * Year; {
-	case p.To <= budget && !p.open:
+	case p.To <= budget && !p.open && p.Incomplete == "":
 		p.SLOResult = SLOMet
 	case p.From > budget:
 		p.SLOResult = SLOMissed

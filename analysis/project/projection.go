@@ -5,6 +5,8 @@ type Options struct {
 	SLO   float64 // availability target, such as 0.9999
 	Years int     // number of years to simulate
 	Seed  uint64
+	// Incomplete says which trials the runs lack. Any of them may have had a long outage, so no SLO is met.
+	Incomplete string
 }
 
 // Validate returns an error if an option is out of range.
@@ -48,6 +50,8 @@ type Projection struct {
 	// SLOResult compares the range with the downtime that the SLO allows. It is never [SLOMet] if an outage
 	// had not ended when last seen, if its fault has no rate, or if the SLO was missed without any fault.
 	SLOResult SLOResult `json:"slo_result"`
+	// Incomplete is that of the [Options].
+	Incomplete string `json:"incomplete,omitempty"`
 	// Warnings say where an assumption stands in for a measured outage, and which input is probably wrong.
 	Warnings []string `json:"warnings,omitempty"`
 	// MostNines and LeastNines are the downtime range From to To, expressed as nines of availability.

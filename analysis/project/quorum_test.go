@@ -28,6 +28,7 @@ func ruleOf(t *testing.T, text string) *quorum.Rule {
 // stopping returns a trial of three nodes, led by n1, in which the fault stopped the nodes of a target.
 func (j injection) stopping(target string, nodes ...string) analysis.Summary {
 	s := j.summary()
+	s.Facts.Guarantees.Design.Quorum = quorum.Majority()
 	v := bench.Interval{Nodes: nodes, Down: nodes, Leaders: []string{"n1"}, Targets: []bench.Target{{Name: target, Nodes: nodes}}}
 	e := &s.Episodes[0]
 	e.Effect = faulteffect.Of(&s.Facts, &v)

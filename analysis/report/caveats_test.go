@@ -129,7 +129,7 @@ func TestNoKnee(t *testing.T) {
 		search.Search.MinRate = 167
 		search.Systems[0].Open = []saturation.Open{last}
 		search.Systems[0].Knee = saturation.Knee{State: saturation.None, Limit: saturation.BySystem, Above: lowest}
-		mustSay(t, messageText(section.SearchSummary(search, view.Of(nil), "").Warnings...), last.Why, remedy)
+		mustSay(t, messageText(section.SearchSummary(search, view.Of(nil)).Warnings...), last.Why, remedy)
 	}
 }
 
@@ -153,7 +153,7 @@ func TestKneeLimitedByInvalidTrials(t *testing.T) {
 		if err := EndingKnees(&out, search, nil, View{}); err != nil {
 			t.Fatal(err)
 		}
-		summary := section.SearchSummary(search, view.Of(nil), "")
+		summary := section.SearchSummary(search, view.Of(nil))
 		mustNotSay(t, text(summary.Tables...), "1050")
 		mustSay(t, messageText(summary.Warnings...), "1050")
 		messages.Check(t, fmt.Sprint(c.state, ", ", c.check), out.String())

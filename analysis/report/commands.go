@@ -55,7 +55,7 @@ func ComparisonPage(c *compare.Comparison, judged []compare.Judgement, a, b comp
 
 // EndingKnees prints the summary of a saturation search.
 func EndingKnees(w io.Writer, r saturation.Report, summaries []analysis.Summary, v View) error {
-	return v.print(w, section.SearchSummary(r, view.Of(summaries), v.Scenario))
+	return v.print(w, section.SearchSummary(r, view.Of(summaries)))
 }
 
 // TerminalKnees prints the tables of a saturation search for a terminal of the given width.
@@ -110,7 +110,8 @@ func WriteClaims(dir string, r *claims.Report) error {
 type Part struct {
 	Run       string             `json:"run"` // its directory, which is named after the scenario
 	Summaries []analysis.Summary `json:"trials"`
-	Warnings  []string           `json:"warnings,omitempty"` // that it is incomplete, or comes from unequal machines
+	Warnings  []string           `json:"warnings,omitempty"` // that it comes from unequal machines
+	Gaps      []results.Gap      `json:"-"`
 }
 
 func seriesSummary(parts []Part) section.Summary {
@@ -143,11 +144,11 @@ func warningsOf(parts []Part) []section.Message {
 func EndingSeries(w io.Writer, parts []Part, v View) error { return v.print(w, seriesSummary(parts)) }
 
 // WriteSeries writes tables.md in the directory of several runs: the outcome of each fault for each
-// system, what was measured, and the published results.
-func WriteSeries(dir, name string, parts []Part) error {
+// system, what was measured, and the published results. incomplete says what the runs lack, if anything.
+func WriteSeries(dir, name, incomplete string, parts []Part) error {
 	var all []results.Threshold
 	for _, p := range parts {
-		ofRun, err := readThresholds(filepath.Join(dir, p.Run))
+		ofRun, err := readThresholds(filepath.Join(dir, p.Run), p.Gaps)
 		if err != nil {
 			return err
 		}
@@ -158,7 +159,7 @@ func WriteSeries(dir, name string, parts []Part) error {
 	}
 	verdict, thresholds := section.Summary{}.WithThresholds(all)
 	m := render.NewMarkdown(name)
-	m.Messages(append(warningsOf(parts), verdict.Headline...)...)
+	m.Messages(slices.Concat(section.Incomplete(incomplete), warningsOf(parts), verdict.Headline)...)
 	m.Parts(section.Part{Tables: append(thresholds, seriesSummary(parts).Tables...)})
 	for _, p := range parts {
 		m.Link(p.Run, p.Run, results.TablesFile)

@@ -44,10 +44,6 @@ func TestLatencyOfReadsAndWrites(t *testing.T) {
 			}
 		}
 	}
-	trial.Response.Successful.P95 = 0 // as in a summary.json of an earlier release
-	if statusOfThreshold(t, "latency_p95 < 1s", trial) != threshold.Inconclusive {
-		t.Error("a p95 that was not recorded decided a threshold")
-	}
 }
 
 func TestUnfinishedOutageLeavesAvailabilityOpen(t *testing.T) {

@@ -19,6 +19,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/compare"
 	"nines/analysis/internal/metric"
+	"nines/analysis/stored"
 	"nines/results"
 )
 
@@ -115,17 +116,13 @@ func unpack(t *testing.T, release, name string) string {
 // reanalyze computes the summaries of a results directory again, as nines report does.
 func reanalyze(t *testing.T, dir string) (*results.Run, []analysis.Summary) {
 	t.Helper()
-	run, err := results.Open(dir)
+	opened, err := stored.Open(t.Context(), dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var all []analysis.Summary
-	for _, trial := range run.TrialDirs() {
-		s, err := analysis.Trial(trial, analysis.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		all = append(all, s)
+	run, all := opened.Run, opened.Summaries
+	if m := run.Manifest(); m.Gaps != nil {
+		t.Errorf("the intact run has gaps: %s", m.DescribeGaps())
 	}
 	summary := func(w io.Writer) error { return SummaryCSV(w, all) }
 	if err := results.WriteFile(run.Path(results.SummaryFile), summary); err != nil {
@@ -158,21 +155,42 @@ func TestReleasedResultsKeepTheirValues(t *testing.T) {
 				for _, d := range differences[:min(20, len(differences))] {
 					t.Error(d)
 				}
-				// nines compare reads the release's own summaries without analysing them again.
-				old, err := compare.Read(released)
-				if err != nil {
-					t.Fatal(err)
+				if err := Ending(io.Discard, all, View{}); err != nil {
+					t.Error(err)
 				}
-				for _, summaries := range [][]analysis.Summary{all, old.Summaries()} {
-					if err := Ending(io.Discard, summaries, View{}); err != nil {
-						t.Error(err)
-					}
-					if _, err := NewLive(run.Manifest(), summaries); err != nil {
-						t.Error(err)
-					}
+				if _, err := NewLive(run.Manifest(), all); err != nil {
+					t.Error(err)
 				}
+				wantEqualRuns(t, released, today)
 			})
 		}
+	}
+}
+
+// wantEqualRuns checks that a recording equals its reported copy in all metrics. The first is analyzed, and the second
+// is read from its cache.
+func wantEqualRuns(t *testing.T, recording, reported string) {
+	t.Helper()
+	var sides [2]compare.Run
+	for i, dir := range []string{recording, reported} {
+		run, err := stored.Open(t.Context(), dir)
+		if err == nil {
+			sides[i], err = compare.Of(run)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	var values [2]string
+	for i := range sides {
+		var b strings.Builder
+		if err := results.EncodeJSON(&b, []any{SystemsJSON(sides[i].Summaries()), sides[i].Summaries()}); err != nil {
+			t.Fatal(err)
+		}
+		values[i] = b.String()
+	}
+	if values[0] != values[1] {
+		t.Error("the recording and its reported copy have different metrics")
 	}
 }
 

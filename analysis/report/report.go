@@ -38,9 +38,6 @@ type View struct {
 	Rest   []Place
 	// Command repeats the run. The summary shows it beside a consistency violation.
 	Command []string
-	// Scenario is [results.Manifest.Scenario], from which the summary states the conditions of trials that lack
-	// [results.Facts.Scenario]. It may be empty.
-	Scenario string
 	// Verbose adds the evidence for each warning, and the definitions of the columns.
 	Verbose bool
 	// Warnings are about the run as a whole: see [results.Manifest.Warnings].
@@ -85,7 +82,7 @@ func (b Beside) report(m results.Manifest, summaries []analysis.Summary) *sectio
 // Ending prints the summary of a run: any violation, each system's downtime under each fault, its
 // latency and error rate, the consistency checks that it passed, what was measured, and any warnings.
 func Ending(w io.Writer, summaries []analysis.Summary, v View) error {
-	return v.print(w, section.NewReport(results.Manifest{Command: v.Command, Scenario: v.Scenario}, summaries).Summary())
+	return v.print(w, section.NewReport(results.Manifest{Command: v.Command}, summaries).Summary())
 }
 
 // Terminal prints the main tables of a run for a terminal of the given width in characters. The
@@ -131,7 +128,7 @@ func Write(dir string, m results.Manifest, summaries []analysis.Summary, b Besid
 		pageErr error
 	)
 	var err error
-	if r.Thresholds, err = readThresholds(dir); err != nil {
+	if r.Thresholds, err = readThresholds(dir, m.Gaps); err != nil {
 		return err
 	}
 	page.Go(func() { html, pageErr = render.RunPage(r, dir) })
@@ -151,12 +148,18 @@ func Write(dir string, m results.Manifest, summaries []analysis.Summary, b Besid
 	return write(filepath.Join(dir, results.ReportFile), html)
 }
 
-// readThresholds reads the recorded outcomes of a run's thresholds, if it had any.
-func readThresholds(dir string) ([]results.Threshold, error) {
+// readThresholds reads the recorded outcomes of a run's thresholds, if it had any. If the run has gaps, the evidence for
+// a pass is gone, whatever was recorded.
+func readThresholds(dir string, gaps []results.Gap) ([]results.Threshold, error) {
 	var all results.Thresholds
 	err := results.ReadJSON(filepath.Join(dir, results.ThresholdsFile), "list of thresholds", &all)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
+	}
+	for i := range all.Results {
+		if t := &all.Results[i]; t.Passed && gaps != nil {
+			t.Passed, t.Detail = false, t.Detail+"; the run is incomplete"
+		}
 	}
 	return all.Results, err
 }

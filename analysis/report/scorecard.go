@@ -22,6 +22,7 @@ import (
 // For a slice of a scorecard, it only sets the verdicts.
 func Scorecard(w io.Writer, dir string, c *scorecard.Card, v View) error {
 	scores := view.Scores(c)
+	c.Incomplete = c.Lacks()
 	if !c.Slice.IsZero() {
 		for i := range scores {
 			c.Rows[i].Verdict, c.Rows[i].Expected = scores[i].Verdict, scores[i].ViolationExpected()

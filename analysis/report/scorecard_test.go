@@ -57,7 +57,7 @@ func scoredRow(name string, knee, gap float64) scorecard.Row {
 	}
 	faults := []analysis.Summary{injections(name, scorecard.Crash, gap), injections(name, scorecard.Partition, 0.9*gap)}
 	expected := project.Estimate{Value: project.Figure(2 * gap), Lo: project.Figure(gap), Hi: project.Figure(3 * gap)}
-	return scorecard.Row{System: name, Steps: scorecard.Steps{
+	return scorecard.Row{System: name, Planned: basicSteps(), CostAtHalfLoad: true, Steps: scorecard.Steps{
 		Faults: scorecard.Step{Trials: faults},
 		Search: scorecard.Step{Trials: []analysis.Summary{load}, Settings: fields},
 		Load:   scorecard.Step{Trials: []analysis.Summary{load}, Settings: fields},
@@ -200,7 +200,7 @@ func TestScorecardWithGaps(t *testing.T) {
 	noisy.Steps.Load.Trials[0].Valid = false
 	noisy.Steps.Load.Trials[0].Gates = []analysis.Gate{{Name: analysis.GateAccounting}}
 
-	c, _, summary := writeScorecard(t, noisy, server, scorecard.Row{System: "raft"})
+	c, _, summary := writeScorecard(t, noisy, server, scorecard.Row{System: "raft", Planned: basicSteps(), CostAtHalfLoad: true})
 	golden.Open(t).Check(t, "summary", summary)
 	if r := c.Rows[0]; r.P99.Mark != "invalid" || !r.Incomplete {
 		t.Errorf("an invalid trial: %+v", r.P99)
@@ -232,7 +232,7 @@ func TestScorecardAtFixedRates(t *testing.T) {
 		return scorecard.Step{Trials: []analysis.Summary{s}}
 	}
 	r := scoredRow("paxos", 3000, 1.2)
-	r.Planned = []string{scorecard.FaultStep, scorecard.CostStep, scorecard.RegionStep, scorecard.ProposerStep, scorecard.SearchStep, scorecard.LoadStep}
+	r.Planned, r.CostAtHalfLoad = []string{scorecard.FaultStep, scorecard.CostStep, scorecard.RegionStep, scorecard.ProposerStep, scorecard.SearchStep, scorecard.LoadStep}, false
 	r.Steps.Cost = step(100, 1, 4.4)
 	r.Steps.Regions = step(100, 30, 6)
 	r.Steps.Proposers = step(500, 400, 7)
@@ -270,7 +270,7 @@ func TestScorecardGivesAnOverloadNoLatency(t *testing.T) {
 		s.Timeline[i].Done /= 2
 	}
 	r := scoredRow("paxos", 3000, 1.2)
-	r.Planned = []string{scorecard.FaultStep, scorecard.RegionStep}
+	r.Planned, r.CostAtHalfLoad = []string{scorecard.FaultStep, scorecard.RegionStep}, false
 	r.Steps.Regions.Trials = []analysis.Summary{s}
 	c, _, summary := writeScorecard(t, r)
 	mustSay(t, summary, "p50 in 3 regions", "overloaded")
@@ -318,4 +318,8 @@ func TestScorecardStatesItsDifferences(t *testing.T) {
 			t.Errorf("want %s in:\n%s", want, summary)
 		}
 	}
+}
+
+func basicSteps() []string {
+	return []string{scorecard.FaultStep, scorecard.SearchStep, scorecard.LoadStep}
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -24,8 +25,8 @@ func steady(rate, median float64) analysis.Summary {
 }
 
 func withStep(r scorecard.Row, step string, trials ...analysis.Summary) scorecard.Row {
-	if r.Planned == nil {
-		r.Planned = []string{scorecard.FaultStep}
+	if slices.Equal(r.Planned, basicSteps()) {
+		r.Planned, r.CostAtHalfLoad = []string{scorecard.FaultStep}, false
 	}
 	r.Planned = append(r.Planned, step)
 	r.Steps.ByName()[step].Trials = trials

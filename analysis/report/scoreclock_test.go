@@ -12,7 +12,7 @@ import (
 // inProcessRow is a [scoredRow] whose trials have been changed.
 func inProcessRow(name string, gap float64, change func(*results.Facts)) scorecard.Row {
 	row := scoredRow(name, 3000, gap)
-	row.Planned = []string{scorecard.FaultStep, scorecard.CostStep}
+	row.Planned, row.CostAtHalfLoad = []string{scorecard.FaultStep, scorecard.CostStep}, false
 	row.Steps.Cost, row.Steps.Load, row.Steps.Search = row.Steps.Load, scorecard.Step{}, scorecard.Step{}
 	for _, step := range row.Steps.ByName() {
 		for i := range step.Trials {

@@ -14,7 +14,7 @@ import (
 )
 
 func ranOn(m results.Machine, r scorecard.Row) scorecard.Row {
-	r.Planned = []string{scorecard.FaultStep, scorecard.SearchStep, scorecard.LoadStep}
+	r.Planned, r.CostAtHalfLoad = []string{scorecard.FaultStep, scorecard.SearchStep, scorecard.LoadStep}, false
 	for _, step := range r.Steps.ByName() {
 		for i := range step.Trials {
 			step.Trials[i].Facts.Machine = m.OfTrial()

@@ -67,9 +67,9 @@ func TestSectionContent(t *testing.T) {
 		{"published results", "published", series()[0].Summaries[:1], []string{"| quick |", "2.0 T", "(median) | 105 ms | 104 ms (101 to 108) | 0% | a paper", "(max) | 100 ms | 109 ms | +9%"}},
 		{"long lists are bounded", "faults", plottest.Cells([]string{"etcdraft"}, 1, 60)[:1], []string{"episodes.json"}},
 		{"a weak percentile", "speed", edited(quickstart()[1:2], func(all []analysis.Summary) {
-			all[0].Response = analysis.Quantiles{N: 9000, P50: 1, P99: 5, P999: 70, Max: 90}
+			all[0].Response = analysis.Quantiles{N: 9000, P50: 1, P95: 3, P99: 5, P999: 70, Max: 90}
 			all[0].Independent = []analysis.Independent{{Of: "response", Q: 0.999, N: 22, Need: 3688}}
-		}), []string{"| 1.00 | 5.00 | ≈ 70.0 | 90.0;"}},
+		}), []string{"| 1.00 | 3.00 | 5.00 | ≈ 70.0 | 90.0;"}},
 		{"the interval within one trial", "availability", edited(plottest.OneSample(), func(all []analysis.Summary) {
 			all[0].SuccessRatio, all[0].SuccessRange, all[0].SuccessBy = 0.9, analysis.Range{Mean: 0.9, Lo: 0.8, Hi: 0.95}, "batch means"
 		}), []string{"null | 90% (80% to 95%)"}},

@@ -1,6 +1,9 @@
 package report
 
 import (
+	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -46,6 +49,24 @@ func TestTopOfThePageHasEachValueOnce(t *testing.T) {
 	}
 }
 
+// migrated returns the facts as they are read from a trial of schema 1, in a run with the given scenario.
+func migrated(t *testing.T, f results.Facts, scenario string) results.Facts {
+	t.Helper()
+	run, err := results.Create(filepath.Join(t.TempDir(), "run"), results.Manifest{Scenario: scenario})
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := filepath.Join(run.Path(results.TrialsDir), "x-1")
+	f.Schema = 1
+	if err := errors.Join(os.Mkdir(dir, 0o755), results.WriteJSON(filepath.Join(dir, results.FactsFile), &f)); err != nil {
+		t.Fatal(err)
+	}
+	if f, err = results.ReadFacts(dir); err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
 func TestConditionsOfOlderTrials(t *testing.T) {
 	const slowDisk = "{disk: {kind: memory, sync: 2ms}, timing: {election: 3s, heartbeat: 100ms}}"
 	for _, c := range []struct {
@@ -64,18 +85,19 @@ func TestConditionsOfOlderTrials(t *testing.T) {
 		all := slices.Clone(quickstart()[1:2])
 		f := &all[0].Facts
 		f.RoundTrip, f.Virtual = 37*time.Millisecond, c.virtual
+		*f = migrated(t, *f, c.scenario)
 		if c.axis != "" {
 			f.Variant = []results.Variable{{Name: c.axis, Value: "x"}}
 		}
 		var out strings.Builder
-		if err := Ending(&out, all, View{Scenario: c.scenario}); err != nil {
+		if err := Ending(&out, all, View{}); err != nil {
 			t.Fatal(err)
 		}
 		if !strings.Contains(out.String(), "\nConditions: "+c.want+"\n") {
 			t.Errorf("%q: want the conditions %q in:\n%s", c.scenario, c.want, &out)
 		}
 		if c.virtual {
-			markdown, page := markdownAndPage(t, section.NewReport(results.Manifest{Scenario: c.scenario}, all))
+			markdown, page := markdownAndPage(t, section.NewReport(results.Manifest{}, all))
 			mustSay(t, markdown, c.want)
 			mustSay(t, between(t, page, `<section id="summary"`, "</section>"), c.want)
 		}
@@ -83,7 +105,6 @@ func TestConditionsOfOlderTrials(t *testing.T) {
 }
 
 func TestRecordedConditions(t *testing.T) {
-	const text = "{disk: {kind: files}, load: {abandon: 7s}}" // counts only if a trial has no record
 	slow := recordvalues.Scenario{DiskKind: "memory", DiskSync: 2 * time.Millisecond, Changed: []recordvalues.ChangedField{
 		{Path: "nodes", Value: "5"},
 		{Path: "timing.election", Value: "3s", Condition: true},
@@ -97,7 +118,6 @@ func TestRecordedConditions(t *testing.T) {
 		"equal trials":     {second: &slow, want: "simulated fsync 2 ms; of_a_later_release=on; timing.election=3s"},
 		"an axis":          {second: &slow, axis: "timing", want: "simulated fsync 2 ms; of_a_later_release=on"},
 		"different trials": {second: &other, want: "simulated disks; timing.election=3s"},
-		"an older trial":   {want: "real fsyncs; load.abandon=7s"},
 	} {
 		all := slices.Clone(quickstart()[1:3])
 		all[0].Facts.Scenario, all[1].Facts.Scenario = &slow, c.second
@@ -107,7 +127,7 @@ func TestRecordedConditions(t *testing.T) {
 				all[i].Facts.Variant = []results.Variable{{Name: c.axis, Value: "x"}}
 			}
 		}
-		got := section.NewReport(results.Manifest{Scenario: text}, all).Summary().Conditions
+		got := section.NewReport(results.Manifest{}, all).Summary().Conditions
 		if len(got) != 1 || got[0].Text != c.want {
 			t.Errorf("%s: got %+v, want %q", name, got, c.want)
 		}

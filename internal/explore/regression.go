@@ -3,7 +3,6 @@ package explore
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"nines/analysis"
@@ -28,7 +27,7 @@ func RecordRegression(dir string, s *scenario.Scenario) error {
 		result = &results.Regression{Finding: y.Title + ": " + y.Explanation()}
 	}
 	in.Facts.Regression = result
-	return results.WriteJSON(filepath.Join(dir, results.FactsFile), &in.Facts)
+	return results.ReplaceFacts(dir, &in.Facts)
 }
 
 // Regressions returns the result of each system whose trials are a regression test. A finding in any trial fails it.

@@ -51,7 +51,7 @@ type Episode struct {
 	OutReads    Stretches         `json:"out_reads"`               // no read succeeded
 	OutWrites   Stretches         `json:"out_writes"`              // no write succeeded
 	Unobserved  number.MS         `json:"unobserved_ms,omitempty"` // further downtime that unobserved time may hide
-	ByKind      []EpKind          `json:"by_kind,omitempty"`       // for read and write probes; empty in older files
+	ByKind      []EpKind          `json:"by_kind,omitempty"`       // for read and write probes
 	Unready     bool              `json:"unready"`                 // the cluster was already down at injection
 	Behind      []string          `json:"behind,omitempty"`        // nodes that had not caught up from an earlier, healed fault
 	InjectReach Reach             `json:"inject_reach"`
@@ -60,13 +60,13 @@ type Episode struct {
 	Writes      *loss.Writes      `json:"writes,omitempty"`   // nil unless probes wrote each key once
 	Messages    *loss.Messages    `json:"messages,omitempty"` // set for the workloads messages and watchers
 	Holders     *handover.Holders `json:"holders,omitempty"`  // set for the workload leader-election
-	Failover    *Failover         `json:"failover,omitempty"` // nil if the fault is n/a, and in older files
+	Failover    *Failover         `json:"failover,omitempty"` // nil if the fault is n/a
 
 	Stages []faultstages.Record `json:"stages,omitempty"` // of a long sequence
 
 	ByShard []EpShard `json:"by_shard,omitempty"` // in the order of [Result].ByShard
 
-	Outcome Outcome `json:"outcome"` // empty in older files
+	Outcome Outcome `json:"outcome"`
 
 	// OutApplication is the total time in which no workload operation succeeded: see
 	// [Result].Application.
@@ -86,12 +86,11 @@ type Episode struct {
 	// Impacts says which metrics of the episode the gates that failed or warned can affect.
 	Impacts []flaws.Impact `json:"impacts,omitempty"`
 
-	// Targets describes Nodes by the targets that selected them, such as "leader n3, rest n1 n2". It is empty in
-	// older files.
+	// Targets describes Nodes by the targets that selected them, such as "leader n3, rest n1 n2".
 	Targets string `json:"targets,omitempty"`
 
 	// LeaderDown is set if the fault stopped a node that was a leader at the time, or any node of a system without
-	// leaders. It is false in older files.
+	// leaders.
 	LeaderDown bool `json:"leader_down,omitempty"`
 
 	// Operations is the planned maintenance that the fault consisted of. Its costs and OutsideSteps add up to the
@@ -99,10 +98,10 @@ type Episode struct {
 	Operations   []Operation    `json:"operations,omitempty"`
 	OutsideSteps *OperationCost `json:"outside_steps,omitempty"`
 
-	// Effect is what the fault did to the nodes. It is nil if nothing was injected, and in older files.
+	// Effect is what the fault did to the nodes. It is nil if nothing was injected.
 	Effect *faulteffect.Effect `json:"effect,omitempty"`
 
-	// Redundancy is nil if the log positions of the nodes are unknown, as in older files.
+	// Redundancy is nil if the log positions of the nodes are unknown.
 	Redundancy *redundancy.Episode `json:"redundancy,omitempty"`
 }
 

@@ -215,7 +215,8 @@ func UpperBounds(o *Outages) (total, longest float64) {
 	return total, float64(max(highest, o.NoiseFloor))
 }
 
-// bounds returns the range of the true length. A summary from an earlier release has none.
+// bounds returns the range of the true length. An outage that no meter has measured, such as that of an incident,
+// has only its length.
 func (g Outage) bounds() (lower, upper number.MS) {
 	if g.Upper == 0 {
 		return g.Length, g.Length

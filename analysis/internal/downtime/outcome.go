@@ -38,7 +38,7 @@ type Outcome struct {
 	Timeouts number.MS `json:"election_timeouts"`
 	// Changes is the number of terms that got a leader, or nil if there are no leader events.
 	Changes *int `json:"leader_changes"`
-	// NewLeaders is the part of Changes in which another node took over. It is also nil in older files.
+	// NewLeaders is the part of Changes in which another node took over.
 	NewLeaders *int `json:"new_leaders,omitempty"`
 }
 

@@ -23,7 +23,7 @@ type ShardOut struct {
 	Reads  Outages  `json:"reads"`
 	Writes Outages  `json:"writes"`
 
-	WritesSLO Outages `json:"writes_slo"` // not Measured in older files
+	WritesSLO Outages `json:"writes_slo"`
 }
 
 // EpShard is the downtime of one shard in an episode.

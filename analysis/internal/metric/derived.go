@@ -11,7 +11,6 @@ import (
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
-	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/measurement/trialkind"
 	"nines/results"
@@ -198,10 +197,10 @@ func Errors(c *analysis.Counts) Sample {
 // errorsOfService is like [Errors], but leaves out the requests to an existing service that nines did not finish. The
 // bounds cover what may have become of them.
 func errorsOfService(s *analysis.Summary, c *analysis.Counts) Sample {
-	if c == nil || c.Due == excused(s, c) {
+	if c == nil || c.Due == c.Unfinished.Excused {
 		return None()
 	}
-	requests := c.Due - excused(s, c)
+	requests := c.Due - c.Unfinished.Excused
 	failed := requests - c.OK
 	x := share(failed, requests)
 	x.Lower = float64(failed-c.Unfinished.Inferred) / float64(requests+c.Unfinished.Doubtful)
@@ -218,11 +217,6 @@ func doubtOf(c *analysis.Counts) string {
 		return Unfinished
 	}
 	return ""
-}
-
-// excused returns how many of the scheduled requests neither succeeded nor are errors.
-func excused(s *analysis.Summary, c *analysis.Counts) uint64 {
-	return record.Excused(c, trialkind.Of(&s.Facts))
 }
 
 // ifLogged adds the bounds of a request log to an error rate. If the log omits some failures, the rate is a lower

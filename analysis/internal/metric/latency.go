@@ -163,12 +163,8 @@ func Latency(all *analysis.Quantiles, q float64) Sample {
 		return None()
 	}
 	all = speed.OfSuccessful(all)
-	known := map[float64]analysis.MS{0.5: all.P50, 0.9: all.P90, 0.99: all.P99, 0.999: all.P999, 1: all.Max}
-	if all.P95 >= max(all.P50, all.P90) { // an older summary.json has no p95, which then reads as 0
-		known[0.95] = all.P95
-	}
-	value, ok := known[q]
-	if !ok || all.N == 0 || math.IsInf(float64(value), 1) { // infinite only in a summary.json that predates Successful
+	value, ok := map[float64]analysis.MS{0.5: all.P50, 0.9: all.P90, 0.95: all.P95, 0.99: all.P99, 0.999: all.P999, 1: all.Max}[q]
+	if !ok || all.N == 0 || math.IsInf(float64(value), 1) { // the percentile is that of a failed request
 		return None()
 	}
 	return Of(value)

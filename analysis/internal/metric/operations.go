@@ -58,7 +58,7 @@ func failedRequests(s *analysis.Summary, c *analysis.Counts) Sample {
 	if !ifLogged(s, errorsOfService(s, c)).Present() {
 		return None()
 	}
-	x := Observed(c.Due-c.OK-excused(s, c), s.Facts.OmitsFailures())
+	x := Observed(c.Due-c.OK-c.Unfinished.Excused, s.Facts.OmitsFailures())
 	x.Lower -= float64(c.Unfinished.Inferred)
 	x.Upper += float64(c.Unfinished.Doubtful)
 	x.Doubt = doubtOf(c)

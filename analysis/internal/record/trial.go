@@ -34,7 +34,6 @@ type Trial struct {
 
 // New indexes the faults and events of an input. It leaves the caller's data as it is.
 func New(in Input) *Trial {
-	completeOlderFacts(&in.Facts)
 	in = markReadOnly(in)
 	in.Faults = voidLateInjections(in.Faults, in.Facts.Duration)
 	in.Faults = countFailedOperations(in.Faults)

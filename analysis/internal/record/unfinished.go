@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/trialkind"
 	"nines/internal/measurement/unfinished"
 )
 
@@ -25,16 +24,6 @@ func (t *Load) UnfinishedIn(from, to time.Duration) Unfinished {
 	count := func(times []time.Duration) uint64 { return uint64(CountBetween(times, from, to)) }
 	u := &t.unfinished
 	return Unfinished{Overdue: count(u.overdue), Inferred: count(u.inferred), Excused: count(u.excused), Doubtful: count(u.doubtful)}
-}
-
-// Excused returns how many of the counted requests of a trial neither succeeded nor are errors.
-func Excused(c *Counts, kind trialkind.Kind) uint64 {
-	// The summaries of earlier releases have no classes. Those releases canceled nothing, so only a drop can be unfinished.
-	classified := c.Unfinished != Unfinished{}
-	if !classified && unfinished.Is(&bench.Sample{Outcome: bench.Dropped}, kind.OnlyProbesService()) {
-		return c.Dropped
-	}
-	return c.Unfinished.Excused
 }
 
 // ClassifyUnfinished decides how the [Unfinished] requests count. In an outage they lower the success ratio. Outside one

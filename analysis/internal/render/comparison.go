@@ -20,7 +20,7 @@ func ComparisonPage(c *compare.Comparison, judged []compare.Judgement, a, b comp
 	all, s := a.Summaries(), section.ComparisonSummary(c, judged)
 	p := newPage("Systems of "+cmp.Or(a.Manifest.Name, a.Dir), all)
 	p.First.setVerdict(s.Headline)
-	p.First.Conditions = section.Conditions(view.Of(all), a.Manifest.Scenario)
+	p.First.Conditions = section.Conditions(view.Of(all))
 	p.First.Warnings, p.Method = s.Warnings, section.ComparisonMethod(c)
 	p.First.Changes, p.Details = p.changePanels(c), p.tables(section.ComparisonTables(c, judged)...)
 	var sides map[string]side

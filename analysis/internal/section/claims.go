@@ -81,5 +81,6 @@ func ClaimsSummary(r *claims.Report) Summary {
 			counts = append(counts, fmt.Sprintf("%d %s", verdicts[v], v))
 		}
 	}
-	return Summary{Headline: []Message{{Label: humanize.Count(len(r.Claims), "claim"), Text: strings.Join(counts, ", ") + "."}}, Tables: nonEmpty(t)}
+	tally := Message{Label: humanize.Count(len(r.Claims), "claim"), Text: strings.Join(counts, ", ") + "."}
+	return Summary{Headline: append(Incomplete(r.Incomplete), tally), Tables: nonEmpty(t)}
 }

@@ -94,7 +94,7 @@ func hasSupplementaryRows(c *compare.Comparison) bool {
 
 // ComparisonSummary says which metrics differ significantly.
 func ComparisonSummary(c *compare.Comparison, judged []compare.Judgement) Summary {
-	s := Summary{Headline: append([]Message{sides(c)}, thresholdMessages(judged)...)}
+	s := Summary{Headline: slices.Concat([]Message{sides(c)}, Incomplete(strings.Join(c.Incomplete, " ")), thresholdMessages(judged))}
 	t, result, significant := changedMetrics(c)
 	if c.Tests == 0 && c.Usual() { // with so few trials, only repeated injections can show a difference
 		if downtime, m, differ := comparedDowntime(c); len(downtime.Rows) > 0 {

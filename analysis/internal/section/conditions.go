@@ -20,14 +20,9 @@ type sharedConditions struct {
 }
 
 // Conditions states in one line the time, links and disks of a run, and the fields that change results and are not the
-// default. It returns nothing for a cluster that nines did not start, whose conditions are unknown. It reads the text
-// of the scenario only for trials that did not record those fields.
-func Conditions(run *view.Run, scenario string) []Message {
-	shared, ok := recordedConditions(run)
-	if !ok {
-		shared = olderConditions(olderFields(run, scenario))
-	}
-	return labelled("Conditions", conditionsText(run, shared))
+// default. It returns nothing for a cluster that nines did not start, whose conditions are unknown.
+func Conditions(run *view.Run) []Message {
+	return labelled("Conditions", conditionsText(run, recordedConditions(run)))
 }
 
 func conditionsText(run *view.Run, shared sharedConditions) string {
@@ -46,10 +41,10 @@ func conditionsText(run *view.Run, shared sharedConditions) string {
 	return strings.Join(clauses, "; ")
 }
 
-// recordedConditions returns what the trials recorded of their scenario, or false if one of them recorded nothing.
-func recordedConditions(run *view.Run) (shared sharedConditions, ok bool) {
+// recordedConditions returns what the trials recorded of their scenario, unless one of them recorded nothing.
+func recordedConditions(run *view.Run) (shared sharedConditions) {
 	if len(run.Trials) == 0 || run.Any(func(f *results.Facts) bool { return f.Scenario == nil }) {
-		return shared, false
+		return shared
 	}
 	isShared := func(path string, has func(*recordvalues.Scenario) bool) bool {
 		return !isAxis(run, path) && !run.Any(func(f *results.Facts) bool { return !has(f.Scenario) })
@@ -69,7 +64,7 @@ func recordedConditions(run *view.Run) (shared sharedConditions, ok bool) {
 	if isShared("disk.sync", func(s *recordvalues.Scenario) bool { return s.DiskSync == first.DiskSync }) {
 		shared.diskSync = &first.DiskSync
 	}
-	return shared, true
+	return shared
 }
 
 // isAxis reports whether the matrix varies a field or its section. The names of the systems then have its values.
@@ -136,10 +131,10 @@ func briefScoreConditions(scores []view.Score) []Message {
 
 func stepConditions(step scorecard.Step) string {
 	run := view.Of(step.Trials)
-	shared, ok := recordedConditions(run)
-	if !ok {
-		return conditionsText(run, olderConditions(func(path string) string { return step.Settings[path] }))
+	if len(run.Trials) == 0 {
+		return ""
 	}
+	shared := recordedConditions(run)
 	// The systems of a scorecard can have different hosts, so it names a server's even if the scenario did not choose it.
 	host := results.Variable{Name: "host", Value: run.Trials[0].Facts.Host}
 	if !run.EveryKind(trialkind.Kind.InProcess) && !slices.Contains(shared.fields, host) {

@@ -25,20 +25,20 @@ const extrapolatedMark = "¶"
 // expectedYearCell shows the expected yearly downtime with its confidence interval. Its table needs
 // [expectedYearNotes].
 func expectedYearCell(p *project.Projection) Cell {
-	return text(expectedText(p, p.Expectation().Estimate))
+	return text(expectedText(p, p.Expected.Estimate))
 }
 
 // singleFaultsCell is like [expectedYearCell], without the overlapping crashes.
 func singleFaultsCell(p *project.Projection) Cell {
-	return text(expectedText(p, p.Expectation().Single))
+	return text(expectedText(p, p.Expected.Single))
 }
 
 func expectedText(p *project.Projection, e project.Estimate) string {
-	value := estimateText(e.Value, p.Expectation().Extrapolated)
+	value := estimateText(e.Value, p.Expected.Extrapolated)
 	switch {
-	case p.Expectation().AtLeast:
+	case p.Expected.AtLeast:
 		return fmt.Sprintf("%s (≥ %s)", value, yearly(e.Lo))
-	case p.Expectation().Single.Hi == 0:
+	case p.Expected.Single.Hi == 0:
 		return value + " (no outage seen)"
 	}
 	return fmt.Sprintf("%s (%s)", value, yearlyInterval(e))
@@ -53,12 +53,12 @@ func estimateText(downtime project.Figure, extrapolated bool) string {
 
 // mostlyOverlap reports whether overlapping crashes outweigh the measured outages, and so may hide their differences.
 func mostlyOverlap(p *project.Projection) bool {
-	return p.Expectation().Overlap > p.Expectation().Single.Value
+	return p.Expected.Overlap > p.Expected.Single.Value
 }
 
 // expectedNinesCell shows the expected downtime as nines. Without any outage or upper bound, their number is unknown.
 func expectedNinesCell(p *project.Projection) Cell {
-	e := p.Expectation()
+	e := p.Expected
 	if e.Value == 0 || e.AtLeast {
 		return text("unknown")
 	}
@@ -70,7 +70,7 @@ func expectedNinesCell(p *project.Projection) Cell {
 
 // expectedSentence states the expected downtime of one system.
 func expectedSentence(p *project.Projection) string {
-	e := p.Expectation()
+	e := p.Expected
 	if e.Value == 0 && !e.AtLeast {
 		return "No downtime was measured for the faults that have a rate."
 	}
@@ -108,11 +108,11 @@ func yearlyInterval(e project.Estimate) string {
 func expectedYearNotes(ps []*project.Projection) (notes []string) {
 	var overlaps []project.Figure
 	for _, p := range ps {
-		if p.Expectation().Extrapolated {
+		if p.Expected.Extrapolated {
 			notes = appendNew(notes, extrapolatedNote)
 		}
-		if p.Expectation().Overlap > 0 {
-			overlaps = append(overlaps, p.Expectation().Overlap)
+		if p.Expected.Overlap > 0 {
+			overlaps = append(overlaps, p.Expected.Overlap)
 		}
 	}
 	if len(overlaps) == 0 {
@@ -141,7 +141,7 @@ func worstYearSentence(ps []*project.Projection) string {
 	if yearly(least.To) != yearly(most.To) {
 		amount = yearlyRange(least.To, most.To) + " per year, depending on the system"
 	}
-	if slices.ContainsFunc(ps, func(p *project.Projection) bool { return p.Expectation().AtLeast }) {
+	if slices.ContainsFunc(ps, func(p *project.Projection) bool { return p.Expected.AtLeast }) {
 		amount = "at least " + amount
 	}
 	rates := ""

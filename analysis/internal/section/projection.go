@@ -92,7 +92,7 @@ func unmeasured(p *project.Projection) (n int) {
 func ProjectionHeadlines(ps []*project.Projection) (all []Message) {
 	for _, p := range ps {
 		m := Message{Severity: view.Good, Label: p.System, Text: expectedSentence(p)}
-		if e := p.Expectation(); p.Modelled || e.AtLeast || e.Extrapolated || e.Hi > 10*e.Lo || unmeasured(p) > 0 {
+		if e := p.Expected; p.Modelled || e.AtLeast || e.Extrapolated || e.Hi > 10*e.Lo || unmeasured(p) > 0 {
 			m.Severity = view.Warning
 		}
 		all = append(all, m)
@@ -114,7 +114,15 @@ func ProjectionMessages(ps []*project.Projection) []Message {
 	if len(ps) > 1 {
 		result = append(result, Message{Text: projectionResult(ps)})
 	}
-	return slices.Concat(result, ProjectionHeadlines(ps), sloAnswer(ps), projectionWarnings(ps))
+	return slices.Concat(incompleteProjection(ps), result, ProjectionHeadlines(ps), sloAnswer(ps), projectionWarnings(ps))
+}
+
+// incompleteProjection says what the runs lack. The projections of one command all state the same.
+func incompleteProjection(ps []*project.Projection) []Message {
+	if len(ps) == 0 {
+		return nil
+	}
+	return Incomplete(ps[0].Incomplete)
 }
 
 // YearMessages introduces and lists the projections in the report of a run, if it has any.
@@ -133,7 +141,7 @@ const yearlyLossNote = "Lost writes are given as the time in which that many wri
 
 // ProjectionSummary is the summary of nines project.
 func ProjectionSummary(ps []*project.Projection) Summary {
-	s := Summary{Headline: slices.Concat([]Message{{Text: projectionResult(ps)}}, worstYearMessages(ps), sloAnswer(ps)), Warnings: projectionWarnings(ps)}
+	s := Summary{Headline: slices.Concat(incompleteProjection(ps), []Message{{Text: projectionResult(ps)}}, worstYearMessages(ps), sloAnswer(ps)), Warnings: projectionWarnings(ps)}
 	t := newTable("", 1, nameColumn("system"), numberColumn(expectedYearHeading), numberColumn("nines"), numberColumn(singleFaultsHeading), numberColumn("lost writes per year"))
 	for _, note := range expectedYearNotes(ps) {
 		t.note(note)

@@ -61,7 +61,7 @@ func leastDowntime(ps []*project.Projection) []*project.Projection {
 	if len(ps) == 0 {
 		return nil
 	}
-	lowest := slices.MinFunc(ps, func(a, b *project.Projection) int { return cmp.Compare(a.Expectation().Value, b.Expectation().Value) })
+	lowest := slices.MinFunc(ps, func(a, b *project.Projection) int { return cmp.Compare(a.Expected.Value, b.Expected.Value) })
 	less := rankYears(ps)
 	best := []*project.Projection{lowest}
 	for i := 0; i < len(best); i++ {

@@ -58,7 +58,7 @@ func expectedDowntime(ps []*project.Projection) Table {
 	if !slices.ContainsFunc(ps, func(p *project.Projection) bool { return p.Planned.To > 0 }) {
 		t.drop(4)
 	}
-	if !slices.ContainsFunc(ps, func(p *project.Projection) bool { return p.Expectation().Overlap > 0 }) {
+	if !slices.ContainsFunc(ps, func(p *project.Projection) bool { return p.Expected.Overlap > 0 }) {
 		t.drop(3)
 	}
 	return t
@@ -69,7 +69,7 @@ func bestAndWorstCase(ps []*project.Projection) Table {
 	t.note("These ranges decide the SLO. That of the measured faults allows for outages that the injections happened to miss, so it depends on their number. " +
 		"The worst case adds every unmeasured fault as an outage for as long as it lasts. The nines run from the worst case to the best.")
 	for _, p := range ps {
-		if p.Expectation().Extrapolated {
+		if p.Expected.Extrapolated {
 			t.note(extrapolatedNote)
 		}
 		for _, o := range outlooks(p) {
@@ -77,7 +77,7 @@ func bestAndWorstCase(ps []*project.Projection) Table {
 			if math.IsNaN(float64(worst)) {
 				worst = project.Year
 			}
-			t.add(text(p.System), text(o.rates), text(estimateText(o.Expected, p.Expectation().Extrapolated)), text(yearlyRange(o.Lo, o.Hi)), text(yearly(worst)), text(ninesRange(ninesOf(worst), ninesOf(o.Lo))))
+			t.add(text(p.System), text(o.rates), text(estimateText(o.Expected, p.Expected.Extrapolated)), text(yearlyRange(o.Lo, o.Hi)), text(yearly(worst)), text(ninesRange(ninesOf(worst), ninesOf(o.Lo))))
 		}
 	}
 	return t
@@ -94,7 +94,7 @@ func yearToYear(ps []*project.Projection) Table {
 			y := &o.Years
 			t.add(text(p.System), text(o.rates), text(yearly(o.SD)), text(yearly(y.Median)), text(yearly(y.P95)), text(probability(o.NoOutage)), text(probabilityRange(y.AtWorst, y.AtBest)))
 		}
-		if p.Expectation().Extrapolated {
+		if p.Expected.Extrapolated {
 			t.note("The standard deviation and the percentiles assume that an outage which lasted until its fault was healed lasts until the repair.")
 		}
 		if n := unmeasured(p); n > 0 {

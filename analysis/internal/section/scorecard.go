@@ -31,7 +31,7 @@ type Scorecard struct {
 // NewScorecard lays out the scores of c.
 func NewScorecard(c *scorecard.Card, scores []view.Score) *Scorecard {
 	s := &Scorecard{
-		Failures:        missingSlices(c),
+		Failures:        Incomplete(c.Lacks()),
 		Choices:         choices(c, scores),
 		Verdicts:        passedSystems(scores),
 		Findings:        faultFindings(scores),

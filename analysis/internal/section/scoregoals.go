@@ -59,7 +59,7 @@ func yearGoal() goal {
 			if s.Steps.Year == nil {
 				return view.Absent(metric.NotMeasured)
 			}
-			return view.Exact(metric.Plain, float64(s.Steps.Year.Expectation().Value))
+			return view.Exact(metric.Plain, float64(s.Steps.Year.Expected.Value))
 		},
 		cell: yearCell,
 		ranking: func(rivals []view.Score) func(a, b *view.Score) bool {
@@ -74,7 +74,7 @@ func yearCell(s *view.Score) Cell {
 	if s.Steps.Year == nil {
 		return absent(metric.NotMeasured)
 	}
-	e := s.Steps.Year.Expectation()
+	e := s.Steps.Year.Expected
 	return text(estimateText(e.Value, e.Extrapolated))
 }
 

@@ -54,7 +54,7 @@ func (k scoreKind) overview() Table {
 		}
 		t.Rows[i] = slices.Insert(t.Rows[i], 1, yearCell(&k.scores[i]))
 		t.noteIsolation(&k.scores[i])
-		if p := k.scores[i].Steps.Year; p != nil && p.Expectation().Extrapolated {
+		if p := k.scores[i].Steps.Year; p != nil && p.Expected.Extrapolated {
 			t.note(extrapolatedNote)
 		}
 	}

@@ -24,33 +24,6 @@ func scoreMachines(c *scorecard.Card) Message {
 		slicerecord.Describe(c.Slices), Version(c.Versions))}
 }
 
-// missingSlices says which slices a merged scorecard lacks, and which steps with them.
-func missingSlices(c *scorecard.Card) []Message {
-	sentences := slicerecord.Gaps(c.Slices)
-	if sentences == nil {
-		return nil
-	}
-	var lacking []string
-	for i := range c.Rows {
-		r := &c.Rows[i]
-		steps := slices.DeleteFunc(slices.Clone(r.Planned), func(name string) bool {
-			step := r.Steps.ByName()[name]
-			return step == nil || len(step.Trials) > 0
-		})
-		switch len(steps) {
-		case 0:
-		case len(r.Planned):
-			lacking = append(lacking, r.System)
-		default:
-			lacking = append(lacking, fmt.Sprintf("%s (%s)", r.System, strings.Join(steps, ", ")))
-		}
-	}
-	if lacking != nil {
-		sentences = append(sentences, "There are no results for "+humanize.All(lacking)+". The comparisons cover only what was measured.")
-	}
-	return []Message{{Severity: view.Warning, Label: "Incomplete", Text: strings.Join(sentences, " ")}}
-}
-
 // unequalMachines warns if the trials in real time of a merged scorecard ran on several kinds of machine.
 func unequalMachines(c *scorecard.Card) []Message {
 	var kinds []string

@@ -29,10 +29,10 @@ func atKnees(r saturation.Report, all []analysis.Summary) []analysis.Summary {
 // SearchSummary is the summary of a saturation search. A search deliberately overloads the system, so
 // invalid trials cause no warning, but values that depend on them are marked. Only the rounds rank the
 // systems, because one search per system cannot show significance.
-func SearchSummary(r saturation.Report, run *view.Run, scenario string) Summary {
+func SearchSummary(r saturation.Report, run *view.Run) Summary {
 	t := shortKneeTable(r)
 	t.Title = ""
-	s := Summary{Tables: nonEmpty(t, searchRounds(r.Comparison, r.Systems)), Conditions: Conditions(run, scenario)}
+	s := Summary{Tables: nonEmpty(t, searchRounds(r.Comparison, r.Systems)), Conditions: Conditions(run)}
 	found := 0
 	var remedies []string
 	for _, y := range r.Systems {

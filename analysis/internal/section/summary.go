@@ -28,7 +28,7 @@ func (r *Report) Summary() Summary {
 	return s
 }
 
-// Incomplete formats [results.Manifest.Incomplete] for a headline.
+// Incomplete formats what results lack, such as [results.Manifest.Incomplete], for a headline.
 func Incomplete(why string) []Message {
 	if why == "" {
 		return nil
@@ -39,7 +39,7 @@ func Incomplete(why string) []Message {
 func (r *Report) summary() Summary {
 	switch {
 	case r.Search != nil:
-		return SearchSummary(*r.Search, r.All, r.Manifest.Scenario)
+		return SearchSummary(*r.Search, r.All)
 	case len(r.Run.Trials) == 0:
 		return Summary{Headline: []Message{{Severity: view.Warning, Text: "No trial is complete, so there is nothing to report."}}}
 	case r.Run.Purpose == view.NegativeControl:
@@ -82,7 +82,7 @@ func (r *Report) summary() Summary {
 	s.Tables = slices.Concat(r.firstViolations(), publishedAnswer(r), s.Tables)
 	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), leaderWarnings(r.Run), existingService(r.Run), commonErrors(r.Run),
 		noOpNotes(r.Run, r.Run.Systems), streamNotes(r.Run), outageBounds(r.Run), uncounted(r.Run), fullQueueWarning(r.Run), notes)
-	s.Conditions = Conditions(r.Run, r.Manifest.Scenario)
+	s.Conditions = Conditions(r.Run)
 	if Simulated(r.Run) { // the conditions say so
 		s.Warnings = slices.DeleteFunc(s.Warnings, func(m Message) bool { return m == virtualTimeNote(r.Run.Trials) })
 	}

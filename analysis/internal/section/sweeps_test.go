@@ -164,15 +164,8 @@ func TestOnlyStoppedNodesRestart(t *testing.T) {
 	}
 }
 
-func TestTimeoutsFromTheSummariesOfEarlierReleases(t *testing.T) {
+func TestTimeoutsCountOnlyCrashesOfTheLeader(t *testing.T) {
 	all := afterCrash(t, "{at: 6s, for: 3s, fault: isolate(leader)}, {at: 11s, for: 1s, fault: crash(follower)}").Summaries
-	for i := range all {
-		all[i].UnnecessaryElections = 0
-		for j := range all[i].Episodes {
-			all[i].Episodes[j].LeaderDown = false
-			all[i].Episodes[j].Effect = nil
-		}
-	}
 	curves := plot.TimeoutCurves(all)
 	if len(curves) != 1 {
 		t.Fatalf("got %d curves, want 1", len(curves))

@@ -128,5 +128,5 @@ func CoordinatorsWereDown(sweeps []DoubtSweep) bool {
 			all = append(all, p.Episodes...)
 		}
 	}
-	return len(all) > 0 && !slices.ContainsFunc(all, func(e metric.Episode) bool { return !stoppedLeader(e) })
+	return len(all) > 0 && !slices.ContainsFunc(all, func(e metric.Episode) bool { return !e.LeaderDown })
 }

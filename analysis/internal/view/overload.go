@@ -15,11 +15,9 @@ func Overloaded(t *analysis.Summary) bool {
 	}
 	grows := func(perSecond float64) bool { return saturation.Grows(perSecond, f.Rate, f.Duration) }
 	backlog := saturation.Growth(t.Timeline, number.Duration(t.BinMS))
-	quick := c.Rejected
+	var quick uint64
 	if t.QuickErrors != nil {
 		quick = *t.QuickErrors
-	} else { // the timeline of an earlier release does not count them
-		backlog -= float64(quick) / f.Duration.Seconds()
 	}
 	// A backlog that comes and goes can grow in the second half alone.
 	unserved := float64(c.Due-quick)/f.Duration.Seconds() - t.Throughput

@@ -24,10 +24,11 @@ func TestOverloaded(t *testing.T) {
 	} {
 		s := analysis.Summary{Facts: results.Facts{Rate: 100, Duration: 12 * time.Second}, BinMS: 1000}
 		for second := range 12 {
-			s.Timeline = append(s.Timeline, analysis.Bin{Due: 100, Done: c.served[second/6]})
+			s.Timeline = append(s.Timeline, analysis.Bin{Due: 100, Done: c.served[second/6], QuickErrors: uint32(c.rejected / 12)})
 		}
 		ok := 6 * uint64(c.served[0]+c.served[1])
 		s.Counts = analysis.Counts{Due: 1200, OK: ok, Good: ok - c.late, Rejected: c.rejected}
+		s.QuickErrors = &c.rejected
 		s.Throughput = float64(ok) / 12
 		if got := Overloaded(&s); got != c.want {
 			t.Errorf("%s: %t", name, got)

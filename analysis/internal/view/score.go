@@ -26,7 +26,7 @@ type Score struct {
 	Throughput                Value // its bounds are the range of the knee
 	P50, P99                  Value // at half of the throughput
 	Messages, Syncs           Value // at the common low rate, unless CostAtHalfLoad
-	CostAtHalfLoad            bool  // as earlier releases measured it
+	CostAtHalfLoad            bool  // see [scorecard.Row]
 	LowRateP50, RegionP50     Value
 	AllNodesP99, AllNodesGood Value // with writes at every node
 	Crash, Partition          Value // write downtime
@@ -76,7 +76,7 @@ func stepValue(r *scorecard.Row, step string, id metric.ID) Value {
 func scoreOf(r *scorecard.Row) Score {
 	in := func(step string, id metric.ID) Value { return stepValue(r, step, id) }
 	cost := scorecard.CostStep
-	if r.Planned == nil {
+	if r.CostAtHalfLoad {
 		cost = scorecard.LoadStep
 	}
 	faults := systemOf(r.Steps.Faults.Trials)
@@ -92,7 +92,7 @@ func scoreOf(r *scorecard.Row) Score {
 		P99:             in(scorecard.LoadStep, metric.ResponseP99),
 		Messages:        in(cost, metric.MessagesPerOp),
 		Syncs:           in(cost, metric.SyncsPerOp),
-		CostAtHalfLoad:  cost == scorecard.LoadStep,
+		CostAtHalfLoad:  r.CostAtHalfLoad,
 		LowRateP50:      in(scorecard.CostStep, metric.ResponseP50),
 		RegionP50:       in(scorecard.RegionStep, metric.ResponseP50),
 		AllNodesP99:     in(scorecard.ProposerStep, metric.ResponseP99),

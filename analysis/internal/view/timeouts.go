@@ -62,7 +62,7 @@ func (s *System) timeoutPoint() TimeoutPoint {
 	f := s.Facts()
 	crashes := map[*analysis.Episode]bool{}
 	for _, e := range s.episodes() {
-		crashes[e.Episode] = stoppedLeader(e)
+		crashes[e.Episode] = e.LeaderDown
 	}
 	p := TimeoutPoint{
 		Election: f.Election, ElectionMax: f.ElectionMax, Heartbeat: f.Heartbeat,
@@ -107,7 +107,7 @@ func unnecessaryElections() metric.Metric {
 			if t.Changes == nil || hours <= 0 {
 				return metric.None()
 			}
-			x := metric.Of(float64(countUnnecessary(t)) / hours)
+			x := metric.Of(float64(t.UnnecessaryElections) / hours)
 			x.Base = hours
 			return x
 		},

@@ -35,7 +35,7 @@ func campaignTrial(name string, n int, gap float64, seed uint64) analysis.Summar
 	for i := range s.Episodes {
 		s.Episodes[i].Step = i % 2
 	}
-	s.Latency = append(s.Latency, analysis.Latency{Phase: "before", Response: analysis.Quantiles{N: 500, P50: 1.1, P99: 2.7}})
+	s.Latency = append(s.Latency, analysis.Latency{Phase: "before", Response: analysis.Quantiles{N: 500, P50: 1.1, P95: 2, P99: 2.7}})
 	return s
 }
 

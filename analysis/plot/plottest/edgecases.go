@@ -60,7 +60,7 @@ func Hostile() []analysis.Summary {
 func Empty() []analysis.Summary {
 	s := analysis.Summary{Schema: results.Schema, Verdict: analysis.VerdictUnknown}
 	nan := analysis.MS(math.NaN())
-	q := analysis.Quantiles{Mean: nan, P50: nan, P90: nan, P99: nan, P999: nan, P9999: nan, Max: nan}
+	q := analysis.Quantiles{Mean: nan, P50: nan, P90: nan, P95: nan, P99: nan, P999: nan, P9999: nan, Max: nan}
 	s.Facts = results.Facts{System: "broken", Trial: "broken-1", Repeat: 1, Failure: "cluster did not start: n2: disk full"}
 	s.Response, s.Service, s.Lag = q, q, q
 	s.SuccessRatio, s.IntervalAvailability, s.UserUptime = math.NaN(), math.NaN(), math.NaN()

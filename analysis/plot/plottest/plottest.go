@@ -283,7 +283,7 @@ func percentiles(v []float64) analysis.Quantiles {
 		}
 	}
 	return analysis.Quantiles{N: uint64(len(v)), Mean: analysis.MS(sum / float64(n)),
-		P50: at(.5), P90: at(.9), P99: at(.99), P999: at(.999), P9999: at(.9999), Max: at(1)}
+		P50: at(.5), P90: at(.9), P95: at(.95), P99: at(.99), P999: at(.999), P9999: at(.9999), Max: at(1)}
 }
 
 // fillOutages records the service's stalls as outages and episodes.

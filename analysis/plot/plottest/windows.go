@@ -28,7 +28,7 @@ func fillWindows(sum *analysis.Summary) {
 	sum.Downtime = analysis.MS(lost * sum.Facts.Duration.Seconds() * 1000)
 	sum.DowntimeYear = analysis.MS(lost * 365 * 24 * 3600 * 1000)
 	sum.Steady = analysis.Steady{To: sum.Downtime, Cut: -1500, Bins: 700, BinMS: 10, Rate: analysis.Range{Mean: sum.Facts.Rate, Lo: sum.Facts.Rate * 0.99, Hi: sum.Facts.Rate * 1.01}}
-	sum.Steady.Response = analysis.Quantiles{N: sum.Response.N / 4, P50: sum.Response.P50, P99: 2 * sum.Response.P50}
+	sum.Steady.Response = analysis.Quantiles{N: sum.Response.N / 4, P50: sum.Response.P50, P95: 1.5 * sum.Response.P50, P99: 2 * sum.Response.P50}
 	p50, p99 := float64(sum.Steady.Response.P50), float64(sum.Steady.Response.P99)
 	sum.Steady.P50 = analysis.Range{Mean: p50, Lo: 0.98 * p50, Hi: 1.02 * p50}
 	sum.Steady.P99 = analysis.Range{Mean: p99, Lo: 0.9 * p99, Hi: 1.1 * p99}

@@ -11,9 +11,9 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/report"
+	"nines/analysis/stored"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/thresholdreport"
 	"nines/results"
 	"nines/results/history"
@@ -57,7 +57,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	defer src.close()
 	notes := notesOf(src.Facts.Elsewhere)
 	if src.Thinned != nil || src.log != nil {
-		defer debug.SetGCPercent(debug.SetGCPercent(resultdir.LongTrialGCPercent))
+		defer debug.SetGCPercent(debug.SetGCPercent(stored.LongTrialGCPercent))
 	}
 	c.Checks.SetAlternatives(src.alternatives(ctx, analysis.Options{Cutoff: c.Cutoff}))
 	var sum analysis.Summary
@@ -70,7 +70,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 			return err
 		}
 		sum = analysis.Analyze(in, analysis.Options{Cutoff: c.Cutoff})
-		c.Checks.EvaluateRecorded([]analysis.Summary{sum}, nil, "")
+		c.Checks.EvaluateRecorded([]analysis.Summary{sum}, nil)
 	case src.Thinned != nil:
 		return exit.BadInput(fmt.Errorf("%s has %d operations, too many to copy with --out: run nines report on its results directory instead", c.History, src.operations()))
 	default:

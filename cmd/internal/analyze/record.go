@@ -71,7 +71,7 @@ func (c *Request) report(in source) (run *results.Run, sum analysis.Summary, err
 	if err := run.End(time.Now()); err != nil {
 		return run, sum, err
 	}
-	c.Checks.EvaluateRecorded([]analysis.Summary{sum}, nil, "")
+	c.Checks.EvaluateRecorded([]analysis.Summary{sum}, nil)
 	c.Checks.Record(run.Dir(), true)
 	_, err = resultdir.WriteReport(run, []analysis.Summary{sum}, report.Other{})
 	return run, sum, err

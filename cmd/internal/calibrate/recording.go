@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"nines/analysis/calibration"
+	"nines/analysis/stored"
 	"nines/bench"
 	"nines/cmd/internal/console"
-	"nines/cmd/internal/resultdir"
 	"nines/internal/base/humanize"
 	"nines/internal/run/assembly"
 	"nines/internal/run/usage"
@@ -32,7 +32,7 @@ func (c *Request) record(ctx context.Context, dir string, p calibrationPlan, sho
 		return rounds, err
 	}
 	show.Line("recording: %s of a closed loop, in real time", humanize.Count(2*p.recording.Rounds, "round"))
-	defer debug.SetGCPercent(debug.SetGCPercent(resultdir.GCPercent)) // use the same GOGC as a trial process
+	defer debug.SetGCPercent(debug.SetGCPercent(stored.GCPercent)) // use the same GOGC as a trial process
 	w := &loop{x: x, operations: p.recording.Operations}
 	file := filepath.Join(dir, results.SamplesFile)
 	for range p.recording.Rounds {

@@ -50,6 +50,6 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 			A: c.A, B: c.B, By: c.By, Against: c.Against, Metric: c.Metric, FailOn: c.FailOn,
 			JSON: c.JSON, Markdown: c.Markdown, Tables: c.Tables, Out: c.Out, Checks: checks, Figure: c.Flags,
 		}
-		return r.Run(t)
+		return r.Run(ctx, t)
 	})
 }

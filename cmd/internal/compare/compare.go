@@ -2,6 +2,7 @@
 package compare
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -32,7 +33,7 @@ type Request struct {
 }
 
 // Run compares the runs, prints the result, and evaluates the thresholds.
-func (c *Request) Run(t console.Terminal) error {
+func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	conditions, limits, wrong := c.conditions()
 	chosen, err := c.metrics()
 	if err := errors.Join(wrong, err); err != nil {
@@ -46,7 +47,7 @@ func (c *Request) Run(t console.Terminal) error {
 	for _, condition := range conditions {
 		chosen = chosen.With(condition.Metric)
 	}
-	result, sides, err := c.compare(chosen)
+	result, sides, err := c.compare(ctx, chosen)
 	if err != nil {
 		return exit.BadInput(err)
 	}
@@ -156,7 +157,7 @@ func (c *Request) metrics() (compare.Chosen, error) {
 
 // compare reads and compares the runs, and also returns them. With --by system, sides[1] is the zero
 // value.
-func (c *Request) compare(chosen compare.Chosen) (result compare.Comparison, sides [2]compare.Run, err error) {
+func (c *Request) compare(ctx context.Context, chosen compare.Chosen) (result compare.Comparison, sides [2]compare.Run, err error) {
 	switch {
 	case c.B == "" && c.By == "":
 		return result, sides, errors.New("compare wants two results directories, or one with --by system (see: nines compare --help)")
@@ -165,14 +166,14 @@ func (c *Request) compare(chosen compare.Chosen) (result compare.Comparison, sid
 	case c.Against != "" && c.By == "":
 		return result, sides, errors.New("--against is for --by system (see: nines compare --help)")
 	}
-	if sides[0], err = c.read(c.A); err != nil {
+	if sides[0], err = c.read(ctx, c.A); err != nil {
 		return result, sides, err
 	}
 	if c.B == "" {
 		result, err = chosen.BySystem(sides[0], c.Against)
 		return result, sides, err
 	}
-	if sides[1], err = c.read(c.B); err != nil {
+	if sides[1], err = c.read(ctx, c.B); err != nil {
 		return result, sides, err
 	}
 	result, err = chosen.Runs(sides[0], sides[1])
@@ -180,8 +181,8 @@ func (c *Request) compare(chosen compare.Chosen) (result compare.Comparison, sid
 }
 
 // read reads one side. An accepted partial view applies to the whole comparison, whose notes say what it covers.
-func (c *Request) read(dir string) (compare.Run, error) {
-	run, err := resultdir.ReadForComparison(dir)
+func (c *Request) read(ctx context.Context, dir string) (compare.Run, error) {
+	run, err := resultdir.ReadForComparison(ctx, dir)
 	for i := range run.Trials {
 		run.Trials[i].Summary.Facts.PartialViewAccepted = c.Checks.AcceptPartialView
 	}

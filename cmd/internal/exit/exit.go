@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"strings"
 	"syscall"
 
@@ -81,6 +82,11 @@ func IsUnwritable(err error) bool {
 		}
 	}
 	return false
+}
+
+// IsReadOnly reports whether err means that the user may not write to a directory.
+func IsReadOnly(err error) bool {
+	return errors.Is(err, syscall.EROFS) || errors.Is(err, fs.ErrPermission)
 }
 
 // ErrInterrupted means that the user interrupted the command.

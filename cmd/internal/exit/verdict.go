@@ -39,11 +39,11 @@ func OfTrials(all []analysis.Summary) error {
 	return nil
 }
 
-// OfRun is like [OfTrials], but judges a saturation search by whether its knees were confirmed. A merged run
-// is invalid if it lacks a slice.
+// OfRun is like [OfTrials], but judges a saturation search by whether its knees were confirmed. A run is
+// invalid if it has gaps, or was merged without a slice.
 func OfRun(run *results.Run, all []analysis.Summary) error {
 	m := run.Manifest()
-	if m.Merged != nil && m.Incomplete() != "" {
+	if m.Gaps != nil || m.Merged != nil && m.Incomplete() != "" {
 		return Worse(OfTrials(all), Status(Invalid))
 	}
 	search := m.Search

@@ -351,14 +351,17 @@ func writeReport(run *results.Run, f *explore.Finding) error {
 				facts.Notes = make(map[string]string)
 			}
 			facts.Notes[results.NoteFinding] = f.Title + ": " + f.Explanation()
-			if err := results.WriteJSON(filepath.Join(dir, results.FactsFile), facts); err != nil {
+			if err := results.ReplaceFacts(dir, facts); err != nil {
 				return err
 			}
 		}
 	}
-	all, err := resultdir.SummarizeAll(context.Background(), run.TrialDirs()) // also after an interruption
+	opened, err := resultdir.Open(context.Background(), run.Dir()) // also after an interruption
 	if err == nil {
-		_, _, err = resultdir.Finish(run, all, true)
+		err = opened.NeedTrials("report")
+	}
+	if err == nil {
+		_, _, err = resultdir.Finish(run, opened.Summaries, true)
 	}
 	return err
 }

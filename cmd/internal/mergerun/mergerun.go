@@ -98,26 +98,25 @@ func prepare(r sliceset.Request, subdirs []string) (runs []*slicedRun, err error
 	return runs, r.Checks.Prepare(plans...)
 }
 
-// evaluate analyses the trials of a merged run, and records the outcomes of its thresholds.
-func evaluate(ctx context.Context, checks *thresholdreport.Checks, run *results.Run) ([]analysis.Summary, error) {
-	all, err := resultdir.SummarizeAll(ctx, run.TrialDirs())
+// evaluate opens a merged run, and records the outcomes of its thresholds.
+func evaluate(ctx context.Context, checks *thresholdreport.Checks, merged *results.Run) (*results.Run, []analysis.Summary, error) {
+	run, err := resultdir.Open(ctx, merged.Dir())
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	checks.Evaluate(run.Dir(), all)
-	if resultdir.LacksTrials(run) {
-		checks.Doubt(run.Dir(), "the run lacks the trials of a slice")
-	}
+	checks.Evaluate(run.Dir(), run.Summaries)
+	checks.Doubt(run.Run)
 	checks.Record(run.Dir(), true)
-	return all, nil
+	return run.Run, run.Summaries, nil
 }
 
 func reportRun(ctx context.Context, t console.Terminal, r sliceset.Request, run *results.Run) error {
-	all, err := evaluate(ctx, r.Checks, run)
+	run, all, err := evaluate(ctx, r.Checks, run)
 	if err != nil {
 		return err
 	}
 	if len(all) == 0 {
+		resultdir.WarnIfIncomplete(t.Err, run)
 		return exit.OfRun(run, nil)
 	}
 	years, err := resultdir.WriteReport(run, all, report.Other{})
@@ -139,7 +138,7 @@ func reportSeries(ctx context.Context, t console.Terminal, r sliceset.Request, d
 		return err
 	}
 	for _, run := range runs {
-		all, err := evaluate(ctx, r.Checks, run)
+		run, all, err := evaluate(ctx, r.Checks, run)
 		if err != nil {
 			return err
 		}

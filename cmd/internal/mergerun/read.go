@@ -154,8 +154,8 @@ func (s *slice) readFacts(p assembly.Trial) (*results.Facts, error) {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-	var facts results.Facts
-	if err := results.ReadJSON(filepath.Join(dir, results.FactsFile), "nines trial", &facts); err != nil {
+	facts, err := results.ReadFacts(dir)
+	if err != nil {
 		return nil, err
 	}
 	// The next part follows from this one's number, so a wrong number could lead back to it.

@@ -38,7 +38,7 @@ func (*Command) Help() string {
 		) +
 		cmdline.ExitCodes(cmdline.Codes{
 			exit.Usage:       "Invalid input, or no system could be projected.",
-			exit.Invalid:     "Only some of the systems could be projected.",
+			exit.Invalid:     "Only some of the systems could be projected, or a run lacks trials.",
 			exit.Interrupted: cmdline.Interrupted,
 		})
 }

@@ -2,11 +2,11 @@
 package project
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"math"
 	"os"
 	"path/filepath"
@@ -14,7 +14,6 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/plot"
 	"nines/analysis/project"
@@ -26,7 +25,6 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/internal/base/quorum"
 	"nines/internal/base/text"
-	"nines/internal/measurement/faulteffect"
 	"nines/results"
 )
 
@@ -62,7 +60,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	if err != nil {
 		return err
 	}
-	systems, err := c.systems(ctx, t.Err)
+	systems, incomplete, err := c.systems(ctx, t.Err)
 	if err != nil {
 		return err
 	}
@@ -73,7 +71,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 		if stated.Declared() {
 			s.Rule = &stated
 		}
-		p, err := project.Project(s, table, project.Options{SLO: slo, Years: c.Years, Seed: c.Seed})
+		p, err := project.Project(s, table, project.Options{SLO: slo, Years: c.Years, Seed: c.Seed, Incomplete: incomplete})
 		if err != nil {
 			unfit = append(unfit, err)
 			continue
@@ -96,7 +94,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	if err := c.present(t, all); err != nil {
 		return err
 	}
-	if len(unfit) > 0 {
+	if len(unfit) > 0 || incomplete != "" {
 		return exit.Status(exit.Invalid)
 	}
 	return nil
@@ -147,49 +145,51 @@ func (c *Request) table() (project.Table, error) {
 	return rates.WithRepairs(table)
 }
 
-// systems reads the measured outages of each system, and writes remarks about the files to notes.
-func (c *Request) systems(ctx context.Context, notes io.Writer) ([]project.System, error) {
+// systems reads the measured outages of each system, says what the runs lack, and writes remarks about the files to notes.
+func (c *Request) systems(ctx context.Context, notes io.Writer) (all []project.System, incomplete string, err error) {
 	if err := refuseDuplicates(c.Results); err != nil {
-		return nil, exit.BadInput(err)
+		return nil, "", exit.BadInput(err)
 	}
-	var runs []project.Run
-	var others []project.System
+	var (
+		runs   []project.Run
+		others []project.System
+		lacks  []string
+	)
 	for _, name := range c.Results {
 		if ctx.Err() != nil {
-			return nil, exit.ErrInterrupted
+			return nil, "", exit.ErrInterrupted
 		}
 		if info, err := os.Stat(name); name == text.Stdin || err == nil && !info.IsDir() {
 			s, err := c.outages(name, notes)
 			if err != nil {
-				return nil, exit.BadInput(err)
+				return nil, "", exit.BadInput(err)
 			}
 			others = append(others, s)
 			continue
 		}
-		run, err := results.Open(name)
+		run, err := resultdir.Open(ctx, name)
 		if err != nil {
-			return nil, exit.BadInput(err)
+			return nil, "", err
 		}
-		resultdir.WarnIfIncomplete(notes, run)
-		if len(run.TrialDirs()) == 0 {
-			published, err := c.published(name, run)
-			if err != nil {
-				return nil, exit.BadInput(err)
-			}
+		set, err := resultdir.Published(run.Run)
+		if set != nil && err == nil {
 			fmt.Fprintf(notes, "%s has no trial directories, so outages of only reads or only writes are not counted\n", name)
-			others = append(others, published...)
+			others = append(others, c.published(name, set)...)
 			continue
 		}
-		r, err := readRun(name, run)
-		if err != nil {
-			return nil, exit.BadInput(err)
+		if err := cmp.Or(err, run.NeedTrials("project")); err != nil {
+			return nil, "", exit.BadInput(err)
 		}
-		runs = append(runs, r)
+		m := run.Manifest()
+		if resultdir.WarnIfIncomplete(notes, run.Run); m.Gaps != nil {
+			lacks = append(lacks, fmt.Sprintf("in %s, %s", name, m.DescribeGaps()))
+		}
+		runs = append(runs, project.Run{Dir: name, Settings: conditionsOf(&m), Summaries: run.Summaries})
 	}
 	if err := project.Mergeable(runs); err != nil {
-		return nil, exit.BadInput(err)
+		return nil, "", exit.BadInput(err)
 	}
-	return append(project.Collect(runs, project.Outage(c.Outage)), others...), nil
+	return append(project.Collect(runs, project.Outage(c.Outage)), others...), strings.Join(lacks, "; "), nil
 }
 
 // refuseDuplicates rejects a file or directory that is given twice, even under different names.
@@ -214,22 +214,15 @@ func refuseDuplicates(names []string) error {
 	return nil
 }
 
-// published reads episodes.json of a run that has no trial directories, such as a reference result.
-func (c *Request) published(dir string, run *results.Run) ([]project.System, error) {
-	set, err := episodes.Read(run.Path(results.EpisodesFile))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s has no complete trial and no %s: there is nothing to project", dir, results.EpisodesFile)
-	}
-	if err != nil {
-		return nil, err
-	}
-	out := project.Published(dir, set, project.Outage(c.Outage))
+// published returns the systems of a run that has no trial directories, such as a reference result.
+func (c *Request) published(dir string, set *episodes.Set) []project.System {
+	out := project.Published(dir, *set, project.Outage(c.Outage))
 	if len(c.Results) > 1 { // published runs are not merged, so prefix each name with its directory
 		for i := range out {
 			out[i].Name = filepath.Base(dir) + ": " + out[i].Name
 		}
 	}
-	return out, nil
+	return out
 }
 
 // outages reads a CSV file of outages as one system.
@@ -254,44 +247,6 @@ func (c *Request) outages(name string, notes io.Writer) (project.System, error) 
 	return s, err
 }
 
-// readRun reads the stored summaries of a run.
-func readRun(dir string, run *results.Run) (project.Run, error) {
-	m := run.Manifest()
-	out := project.Run{Dir: dir, Settings: conditionsOf(&m)}
-	for _, trial := range run.TrialDirs() {
-		var s analysis.Summary
-		err := results.ReadTrialSummary(trial, &s)
-		switch {
-		case errors.Is(err, fs.ErrNotExist):
-			return out, fmt.Errorf("%s has no %s: want a run that was analysed", trial, results.TrialSummaryFile)
-		case err != nil:
-			return out, err
-		}
-		if err := addEffects(trial, &s); err != nil {
-			return out, err
-		}
-		out.Summaries = append(out.Summaries, s)
-	}
-	return out, nil
-}
-
-// addEffects completes the summary of an earlier release from the trial's record of faults, if that was kept.
-func addEffects(trial string, s *analysis.Summary) error {
-	if slices.ContainsFunc(s.Episodes, func(e analysis.Episode) bool { return e.Effect != nil }) {
-		return nil
-	}
-	faults, err := results.ReadFaults(filepath.Join(trial, results.FaultsFile))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	for i := range min(len(faults), len(s.Episodes)) {
-		if e := &s.Episodes[i]; e.Step == faults[i].Step && e.Fault == faults[i].Fault {
-			e.Effect = faulteffect.Of(&s.Facts, &faults[i])
-		}
-	}
-	return nil
-}
-
 // measuredWith are the scenario fields that affect the length of outages. Runs must agree on them to be
 // merged.
 var measuredWith = []string{"timing", "links", "transport", "disk", "batch", "load.rate", "load.forward", "workload", "probes"}
@@ -313,7 +268,10 @@ func conditionsOf(m *results.Manifest) map[string]map[string]string {
 // present prints the projections and writes their page.
 func (c *Request) present(t console.Terminal, all []*project.Projection) error {
 	page, err := c.page(all)
-	if err != nil {
+	if exit.IsReadOnly(err) && c.Out == "" {
+		fmt.Fprintf(t.Err, "warning: there is no page, unless --out names a directory for it: %v\n", err)
+		page = ""
+	} else if err != nil {
 		return err
 	}
 	switch {

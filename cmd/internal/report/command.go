@@ -30,8 +30,8 @@ func (*Command) Help() string {
 		) +
 		cmdline.ExitCodes(cmdline.Codes{
 			exit.Violation:   "A consistency violation, or a negative control with the wrong verdict.",
-			exit.Usage:       "Invalid input, or the directory has no complete trial.",
-			exit.Invalid:     "An invalid trial, an inconclusive verdict, or a search without a knee.",
+			exit.Usage:       "Invalid input, or the directory has no intact trial.",
+			exit.Invalid:     "A missing, damaged or invalid trial, an inconclusive verdict, or a search without a knee.",
 			exit.Interrupted: cmdline.Interrupted,
 		})
 }

@@ -26,22 +26,21 @@ func (c *Command) writeFigure(ctx context.Context, t console.Terminal) error {
 
 func chartsOf(ctx context.Context, warnings io.Writer, dir string) ([]plot.Chart, error) {
 	if scorecard.IsDir(dir) {
-		return scorecard.Charts(ctx, dir)
+		return scorecard.Charts(ctx, warnings, dir)
 	}
 	if series, err := results.OpenSeries(dir); err == nil {
 		return nil, exit.BadInput(fmt.Errorf("%s has several runs: name one of its subdirectories: %s", dir, strings.Join(series.Runs, ", ")))
 	}
-	run, err := results.Open(dir)
+	run, err := resultdir.Open(ctx, dir)
 	if err != nil {
-		return nil, exit.BadInput(err)
+		return nil, err
 	}
 	if len(run.TrialDirs()) == 0 {
 		return nil, exit.BadInput(fmt.Errorf("%s has no complete trial: to recover a watch, run nines report without --figure first", dir))
 	}
-	resultdir.WarnIfIncomplete(warnings, run)
-	all, err := resultdir.SummarizeAll(ctx, run.TrialDirs())
-	if err != nil {
-		return nil, err
+	if err := run.NeedTrials("draw"); err != nil {
+		return nil, exit.BadInput(err)
 	}
-	return report.Charts(run.Manifest(), all), nil
+	resultdir.WarnIfIncomplete(warnings, run.Run)
+	return report.Charts(run.Manifest(), run.Summaries), nil
 }

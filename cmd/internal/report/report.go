@@ -11,7 +11,6 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/scorecard"
-	"nines/results"
 )
 
 // A request names the results to report again.
@@ -34,26 +33,27 @@ func rebuild(ctx context.Context, t console.Terminal, c request) error {
 	} else if several != nil {
 		return c.together(ctx, t, several)
 	}
-	run, err := results.Open(c.Dir)
-	if err != nil {
-		return exit.BadInput(err)
-	}
-	dirs := run.TrialDirs()
-	if len(dirs) == 0 {
-		return exit.BadInput(fmt.Errorf("%s has no complete trial: there is nothing to report", c.Dir))
-	}
-	var other report.Other
-	if c.Against != "" {
-		if other, err = resultdir.ReadEpisodes(c.Against); err != nil {
-			return exit.BadInput(err)
-		}
-	}
-	all, err := resultdir.SummarizeAll(ctx, dirs)
+	opened, err := resultdir.Open(ctx, c.Dir)
 	if err != nil {
 		return err
 	}
+	if err := opened.NeedTrials("report"); err != nil {
+		return exit.BadInput(err)
+	}
+	run, all := opened.Run, opened.Summaries
+	var other report.Other
+	if c.Against != "" {
+		if other, err = resultdir.ReadEpisodes(ctx, t.Err, c.Against); err != nil {
+			return err
+		}
+	}
+	if c.Output.Quiet { // otherwise the summary says so
+		resultdir.WarnIfIncomplete(t.Err, run)
+	}
 	years, err := resultdir.WriteReport(run, all, other)
-	if err != nil {
+	if exit.IsReadOnly(err) && c.Output.JSON { // it refers to no file of the report
+		fmt.Fprintf(t.Err, "warning: the files of the report were not updated: %v\n", err)
+	} else if err != nil {
 		return err
 	}
 	if err := resultdir.Print(t.Out, c.Output, run, all, years); err != nil {

@@ -49,15 +49,17 @@ func LocateTrial(path, name string) (dir string, err error) {
 	switch {
 	case name != "":
 		return "", exit.BadInput(fmt.Errorf("%s has no trial %s: it has %s", path, name, strings.Join(names, ", ")))
-	case len(names) == 1:
+	case len(names) == 1 && len(run.Manifest().Trials) == 1: // otherwise it would pass for the whole run
 		return run.TrialDirs()[0], nil
 	case len(names) == 0:
 		return "", exit.BadInput(fmt.Errorf("%s has no complete trial", path))
 	}
-	return "", exit.BadInput(fmt.Errorf("%s has %d trials: name one, such as %s", path, len(names), run.TrialDirs()[0]))
+	return "", exit.BadInput(fmt.Errorf("%s has %d trials: name one, such as %s", path, len(run.Manifest().Trials), run.TrialDirs()[0]))
 }
 
-func isTrial(dir string) bool { return IsFile(filepath.Join(dir, results.FactsFile)) }
+func isTrial(dir string) bool {
+	return IsFile(filepath.Join(dir, results.FactsFile)) || IsFile(filepath.Join(dir, results.FilesFile))
+}
 
 // IsFile reports whether there is a file at path.
 func IsFile(path string) bool {

@@ -17,6 +17,7 @@ import (
 	"nines/analysis/project"
 	"nines/analysis/report"
 	"nines/analysis/saturation"
+	"nines/analysis/stored"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/internal/base/humanize"
@@ -26,19 +27,23 @@ import (
 )
 
 // ReadEpisodes reads the episodes of another run, for --against.
-func ReadEpisodes(dir string) (report.Other, error) {
-	run, err := results.Open(dir)
+func ReadEpisodes(ctx context.Context, warnings io.Writer, dir string) (report.Other, error) {
+	run, err := Open(ctx, dir)
 	if err != nil {
 		return report.Other{}, err
 	}
-	set, err := episodes.Read(run.Path(results.EpisodesFile))
+	set, err := Published(run.Run)
+	if set == nil && err == nil {
+		WarnIfIncomplete(warnings, run.Run)
+		set, err = new(episodes.Of(run.Summaries)), run.NeedTrials("compare")
+	}
 	if err != nil {
-		return report.Other{}, err
+		return report.Other{}, exit.BadInput(err)
 	}
 	if dir, err = filepath.Abs(dir); err != nil {
 		return report.Other{}, fmt.Errorf("name the other run: %w", err)
 	}
-	return report.Other{Run: filepath.Base(dir), Set: set}, nil
+	return report.Other{Run: filepath.Base(dir), Set: *set}, nil
 }
 
 // WriteReport writes all files that derive from the summaries, and returns the yearly projections. If
@@ -49,7 +54,7 @@ func WriteReport(run *results.Run, all []analysis.Summary, other report.Other) (
 
 // RefreshReport is [WriteReport] for a run whose report is outdated. It adds no chart files to a run that has none.
 func RefreshReport(run *results.Run, all []analysis.Summary) error {
-	if reportIsCurrent(run) {
+	if run.Manifest().Gaps == nil && reportIsCurrent(run) {
 		return nil
 	}
 	_, err := os.Stat(run.Path(results.ChartsDir))
@@ -99,16 +104,19 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 	if o.JSON {
 		if search != nil {
 			return results.EncodeJSON(w, struct {
-				Dir string `json:"dir"`
+				Dir        string `json:"dir"`
+				Incomplete string `json:"incomplete,omitempty"`
 				saturation.Report
-			}{run.Dir(), saturation.Of(all, *search)})
+			}{run.Dir(), m.Incomplete(), saturation.Of(all, *search)})
 		}
+		warnings := slices.Concat([]string{m.Incomplete()}, UnequalMachines(all), m.Warnings())
 		return results.EncodeJSON(w, struct {
-			Dir      string             `json:"dir"`
-			Systems  json.Marshaler     `json:"systems"`
-			Trials   []analysis.Summary `json:"trials"`
-			Warnings []string           `json:"warnings,omitempty"`
-		}{run.Dir(), report.SystemsJSON(all), all, slices.Concat(Limitations(&m, all), m.Warnings())})
+			Dir        string             `json:"dir"`
+			Incomplete string             `json:"incomplete,omitempty"`
+			Systems    json.Marshaler     `json:"systems"`
+			Trials     []analysis.Summary `json:"trials"`
+			Warnings   []string           `json:"warnings,omitempty"`
+		}{run.Dir(), m.Incomplete(), report.SystemsJSON(all), all, slices.DeleteFunc(warnings, func(w string) bool { return w == "" })})
 	}
 	if o.Quiet {
 		return nil
@@ -125,7 +133,6 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 	}
 	v := console.ReportView(w, report.Place{Name: "Report", Path: run.Path(results.ReportFile)}, report.Place{Name: "Tables", Path: run.Path(results.TablesFile)})
 	v.Verbose = o.Verbose
-	v.Scenario = m.Scenario
 	v.Warnings = m.Warnings()
 	v.Incomplete = m.Incomplete()
 	if search != nil {
@@ -135,16 +142,13 @@ func Print(w io.Writer, o console.Mode, run *results.Run, all []analysis.Summary
 	return report.Ending(console.Styled(w), all, v)
 }
 
-// Limitations returns the warnings about a run that come from its division into slices.
-func Limitations(m *results.Manifest, all []analysis.Summary) (lines []string) {
-	if why := m.Incomplete(); why != "" {
-		lines = append(lines, why)
-	}
+// UnequalMachines returns the warnings about trials that ran on several kinds of machine.
+func UnequalMachines(all []analysis.Summary) []string {
 	facts := make([]*results.Facts, len(all))
 	for i := range all {
 		facts[i] = &all[i].Facts
 	}
-	return append(lines, machinekind.Warnings(facts)...)
+	return machinekind.Warnings(facts)
 }
 
 func allTables(w io.Writer, run *results.Run, all []analysis.Summary, years []*project.Projection) error {
@@ -195,6 +199,7 @@ func finish(run *results.Run, all []analysis.Summary, over bool, beside report.B
 	if over && !Interrupted(run) {
 		err = run.End(time.Now())
 	}
+	stored.FindGaps(run, all)
 	var years []*project.Projection
 	if err == nil {
 		if years, err = writeReport(run, all, beside); err != nil {

@@ -1,6 +1,7 @@
 package resultdir
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
@@ -15,11 +16,15 @@ import (
 
 // ReadForComparison reads a run, with the effective scenario fields of each trial. If the run has no
 // scenario that this version can parse, the comparison uses only what the trials recorded.
-func ReadForComparison(dir string) (compare.Run, error) {
+func ReadForComparison(ctx context.Context, dir string) (compare.Run, error) {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return compare.Run{}, fmt.Errorf("%s is a file: want a results directory. To make one from a history or a request log, run: nines analyze %s --out DIR", dir, shellword.Quote(dir))
 	}
-	r, err := compare.Read(dir)
+	run, err := Open(ctx, dir)
+	if err != nil {
+		return compare.Run{}, err
+	}
+	r, err := compare.Of(run)
 	if err != nil {
 		return r, err
 	}

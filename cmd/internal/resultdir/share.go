@@ -41,29 +41,19 @@ func IsEmptySlice(run *results.Run) bool {
 	return !m.Slice.IsZero() && len(m.Trials) == 0
 }
 
-// LacksTrials reports whether a run was merged without some of its trials. A missing slice may have had none.
-func LacksTrials(run *results.Run) bool {
-	m := run.Manifest()
-	return lacksTrials(&m, len(run.TrialDirs()))
-}
-
-func lacksTrials(m *results.Manifest, complete int) bool {
-	unfinished := func(s results.MergedSlice) bool { return s.Machine != nil && s.ToComplete != nil }
-	return m.Merged != nil && (complete < len(m.Trials) || slices.ContainsFunc(m.Merged, unfinished))
-}
-
-// WhyPartial says why a run is a slice or [LacksTrials]. For any other run, even an interrupted one, it returns "".
+// WhyPartial says why a run is a slice or has gaps. For any other run it returns "", even if it was merged without a
+// slice that had no trials.
 func WhyPartial(run *compare.Run) string {
 	switch m := &run.Manifest; {
 	case !m.Slice.IsZero():
 		return fmt.Sprintf("%s is only slice %s of a run", run.Dir, m.Slice)
-	case lacksTrials(m, len(run.Trials)):
-		return run.Dir + " lacks the trials of a slice"
+	case m.Gaps != nil:
+		return fmt.Sprintf("%s is incomplete: %s", run.Dir, m.DescribeGaps())
 	}
 	return ""
 }
 
-// WarnIfIncomplete prints a warning if a run is a slice, or was merged without some slices.
+// WarnIfIncomplete prints a warning if a run is [results.Manifest.Incomplete].
 func WarnIfIncomplete(w io.Writer, run *results.Run) {
 	if m := run.Manifest(); m.Incomplete() != "" {
 		fmt.Fprintf(w, "warning: %s: %s\n", run.Dir(), m.Incomplete())

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -39,10 +39,27 @@ type Series struct {
 	Parts   []report.Part // the runs that have at least one trial
 	Undo    func() bool   // removes the directory if it holds no trial, and reports whether it did
 
-	slice      slicing.Slice
-	status     error    // the worst exit status of the runs
-	incomplete string   // see [results.Manifest.Incomplete]
-	partial    []string // the merged runs that lack trials
+	slice   slicing.Slice
+	status  error    // the worst exit status of the runs
+	lacks   []lack   // the runs that are incomplete
+	partial []string // those of them that have gaps
+}
+
+// A lack is [results.Manifest.Incomplete] of a run.
+type lack struct{ run, why string }
+
+// incomplete says what the runs lack, or returns "". It names them, unless all lack the same.
+func (s *Series) incomplete() string {
+	var clauses []string
+	alike := len(s.lacks) == len(s.members)
+	for _, l := range s.lacks {
+		clauses = append(clauses, "in "+l.run+", "+l.why)
+		alike = alike && l.why == s.lacks[0].why
+	}
+	if alike && clauses != nil {
+		return s.lacks[0].why
+	}
+	return strings.Join(clauses, "; ")
 }
 
 // A member is a run of a series that has not been started or resumed yet.
@@ -110,7 +127,10 @@ func NewSeries(dir, name string, command []string, plans []Plan, target *kubetar
 // SaveClaims records the claims that a new series tests, so that it ends with their verdicts. If that fails, it
 // removes the series.
 func (s *Series) SaveClaims(r *claims.Report) error {
-	err := results.WriteJSON(filepath.Join(s.Dir, results.ClaimsFile), r)
+	head, err := results.OpenSeries(s.Dir)
+	if head.Claims = true; err == nil {
+		err = errors.Join(results.WriteJSON(filepath.Join(s.Dir, results.ClaimsFile), r), results.WriteJSON(filepath.Join(s.Dir, results.SeriesFile), &head))
+	}
 	if err != nil {
 		s.Undo()
 	}
@@ -179,10 +199,11 @@ func (s *Series) one(ctx context.Context, m member, which string, show *console.
 	if len(all) > 0 {
 		s.checks.Evaluate(h.Run.Dir(), all)
 		s.checks.Record(h.Run.Dir(), err == nil)
-		if _, _, failed := resultdir.Finish(h.Run, all, err == nil); failed != nil {
+		run, _, failed := resultdir.Finish(h.Run, all, err == nil)
+		if failed != nil {
 			return errors.Join(err, failed)
 		}
-		s.add(h.Run, all)
+		s.add(run, all)
 	}
 	return err
 }
@@ -191,12 +212,14 @@ func (s *Series) one(ctx context.Context, m member, which string, show *console.
 func (s *Series) add(run *results.Run, all []analysis.Summary) {
 	m, name := run.Manifest(), filepath.Base(run.Dir())
 	s.status = exit.Worse(s.status, exit.OfRun(run, all))
-	s.incomplete = cmp.Or(s.incomplete, m.Incomplete())
-	if resultdir.LacksTrials(run) {
+	if why := m.Incomplete(); why != "" {
+		s.lacks = append(s.lacks, lack{name, why})
+	}
+	if m.Gaps != nil {
 		s.partial = append(s.partial, name)
 	}
 	if len(all) > 0 {
-		s.Parts = append(s.Parts, report.Part{Run: name, Summaries: all, Warnings: resultdir.Limitations(&m, all)})
+		s.Parts = append(s.Parts, report.Part{Run: name, Summaries: all, Gaps: m.Gaps, Warnings: resultdir.UnequalMachines(all)})
 	}
 }
 
@@ -231,11 +254,13 @@ func (s *Series) Conclude(o console.Mode, t console.Terminal, failed, code error
 		return errors.Join(failed, err)
 	}
 	if tested != nil && !s.slice.IsZero() { // the claims decide the exit code, and may expect a violation
-		tested, code = nil, nil
+		if tested, code = nil, nil; s.partial != nil {
+			code = exit.Status(exit.Invalid)
+		}
 	}
 	if tested != nil {
 		err, code = s.presentClaims(o, t.Out, tested), claimsExit(tested)
-		if s.incomplete != "" {
+		if s.lacks != nil {
 			code = exit.Worse(code, exit.Status(exit.Invalid))
 		}
 	} else {
@@ -248,15 +273,16 @@ func (s *Series) Conclude(o console.Mode, t console.Terminal, failed, code error
 }
 
 func (s *Series) present(o console.Mode, w io.Writer) error {
-	if err := report.WriteSeries(s.Dir, filepath.Base(s.Dir), s.Parts); err != nil {
+	if err := report.WriteSeries(s.Dir, filepath.Base(s.Dir), s.incomplete(), s.Parts); err != nil {
 		return err
 	}
 	switch {
 	case o.JSON:
 		return results.EncodeJSON(w, struct {
-			Dir  string        `json:"dir"`
-			Runs []report.Part `json:"runs"`
-		}{s.Dir, s.Parts})
+			Dir        string        `json:"dir"`
+			Incomplete string        `json:"incomplete,omitempty"`
+			Runs       []report.Part `json:"runs"`
+		}{s.Dir, s.incomplete(), s.Parts})
 	case o.Quiet:
 		return nil
 	}
@@ -268,7 +294,9 @@ func (s *Series) present(o console.Mode, w io.Writer) error {
 			}
 		}
 	}
-	return report.EndingSeries(console.Styled(w), s.Parts, console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.Dir, results.TablesFile)}))
+	v := console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.Dir, results.TablesFile)})
+	v.Incomplete = s.incomplete()
+	return report.EndingSeries(console.Styled(w), s.Parts, v)
 }
 
 func (s *Series) presentClaims(o console.Mode, w io.Writer, r *claims.Report) error {
@@ -282,7 +310,6 @@ func (s *Series) presentClaims(o console.Mode, w io.Writer, r *claims.Report) er
 		return nil
 	}
 	v := console.ReportView(w, report.Place{Name: "Tables", Path: filepath.Join(s.Dir, results.ClaimsTables)})
-	v.Incomplete = s.incomplete
 	return report.EndingClaims(console.Styled(w), r, v)
 }
 
@@ -290,10 +317,10 @@ func (s *Series) presentClaims(o console.Mode, w io.Writer, r *claims.Report) er
 func (s *Series) claims() (*claims.Report, error) {
 	var r claims.Report
 	err := results.ReadJSON(filepath.Join(s.Dir, results.ClaimsFile), "nines claims", &r)
-	if errors.Is(err, fs.ErrNotExist) {
+	if head, _ := results.OpenSeries(s.Dir); errors.Is(err, fs.ErrNotExist) && !head.Claims {
 		return nil, nil
 	} else if err != nil {
-		return nil, err
+		return nil, exit.BadInput(err)
 	}
 	runs := map[string][]analysis.Summary{}
 	for _, p := range s.Parts {
@@ -305,6 +332,7 @@ func (s *Series) claims() (*claims.Report, error) {
 			runs[p.Run] = thresholdreport.AcceptingPartialViews(p.Summaries)
 		}
 	}
+	r.Incomplete = s.incomplete()
 	claims.Judge(r.Claims, runs)
 	return &r, nil
 }
@@ -312,20 +340,16 @@ func (s *Series) claims() (*claims.Report, error) {
 // ReportAgain rebuilds the report of each run from its files.
 func (s *Series) ReportAgain(ctx context.Context) error {
 	for _, m := range s.members {
-		run, err := results.Open(filepath.Join(s.Dir, m.name))
-		if err != nil {
-			return exit.BadInput(err)
-		}
-		all, err := resultdir.SummarizeAll(ctx, run.TrialDirs())
+		run, err := resultdir.Open(ctx, filepath.Join(s.Dir, m.name))
 		if err != nil {
 			return err
 		}
-		if err := s.AddReport(run, all); err != nil {
+		if err := s.AddReport(run.Run, run.Summaries); err != nil {
 			return err
 		}
 	}
 	if len(s.Parts) == 0 {
-		return exit.BadInput(fmt.Errorf("%s has no complete trial: there is nothing to report", s.Dir))
+		return exit.BadInput(fmt.Errorf("%s has no complete trial, so there is nothing to report: %s", s.Dir, s.incomplete()))
 	}
 	return nil
 }

@@ -125,7 +125,7 @@ func writeJSON(w io.Writer, dir string, c *scorecard.Card) error {
 }
 
 // Charts returns the charts of the scorecard in dir.
-func Charts(ctx context.Context, dir string) ([]plot.Chart, error) {
+func Charts(ctx context.Context, warnings io.Writer, dir string) ([]plot.Chart, error) {
 	c, err := readScorecard(ctx, dir, openStep)
 	if err != nil {
 		return nil, err
@@ -133,28 +133,14 @@ func Charts(ctx context.Context, dir string) ([]plot.Chart, error) {
 	if !c.Slice.IsZero() {
 		return nil, exit.BadInput(fmt.Errorf("%s is only slice %s of a scorecard: combine the slices with nines merge first", dir, c.Slice))
 	}
+	if why := c.Lacks(); why != "" {
+		fmt.Fprintf(warnings, "warning: %s is incomplete. %s\n", dir, why)
+	}
 	return report.ScorecardCharts(c), nil
 }
 
-// readCard reads scorecard.json, without the steps.
-func readCard(dir string) (*scorecard.Card, error) {
-	c, path := new(scorecard.Card), filepath.Join(dir, scorecard.File)
-	if err := results.ReadJSON(path, "nines scorecard", c); err != nil {
-		return nil, err
-	}
-	for i := range c.Rows {
-		if system := c.Rows[i].System; !filepath.IsLocal(system) {
-			return nil, fmt.Errorf("%s: the system %q is not a subdirectory", path, system)
-		}
-	}
-	if !c.Slice.IsZero() && (len(c.Slices) != 1 || c.Slices[0].Slice != c.Slice) {
-		return nil, fmt.Errorf("%s: the field slices does not describe slice %s", path, c.Slice)
-	}
-	return c, nil
-}
-
 func readScorecard(ctx context.Context, dir string, open stepOpener) (*scorecard.Card, error) {
-	c, err := readCard(dir)
+	c, err := scorecard.Read(dir)
 	if err != nil {
 		return nil, exit.BadInput(err)
 	}
@@ -172,7 +158,7 @@ func readScorecard(ctx context.Context, dir string, open stepOpener) (*scorecard
 		return c, nil
 	}
 	if trials == 0 {
-		return nil, exit.BadInput(fmt.Errorf("%s has %w", dir, errNoStep))
+		return nil, exit.BadInput(fmt.Errorf("%s has %w. %s", dir, errNoStep, c.Lacks()))
 	}
 	return c, projectScorecard(dir, c)
 }
@@ -183,11 +169,11 @@ func readSteps(ctx context.Context, dir string, s *scorecard.Steps, open stepOpe
 		if err != nil {
 			return err
 		}
-		if len(trials) == 0 {
+		if run == nil {
 			continue
 		}
 		m := run.Manifest()
-		if m.Ended == nil {
+		if step.Gaps = m.DescribeGaps(); m.Ended == nil || m.Gaps != nil || len(trials) == 0 {
 			step.Violations = slices.DeleteFunc(trials, func(t analysis.Summary) bool { return t.Verdict != analysis.VerdictIllegal })
 			continue
 		}
@@ -222,12 +208,11 @@ func openStep(ctx context.Context, dir string) (*results.Run, []analysis.Summary
 	if _, err := os.Stat(filepath.Join(dir, results.ManifestFile)); errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, nil
 	}
-	run, err := results.Open(dir)
+	run, err := resultdir.Open(ctx, dir)
 	if err != nil {
-		return nil, nil, exit.BadInput(err)
+		return nil, nil, err
 	}
-	trials, err := resultdir.SummarizeAll(ctx, run.TrialDirs())
-	return run, trials, err
+	return run.Run, run.Summaries, nil
 }
 
 // projectScorecard projects each system as nines project does with the scorecard's rates.

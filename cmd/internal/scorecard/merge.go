@@ -50,7 +50,7 @@ func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 func readSlices(set *sliceset.Set) (map[string]*scorecard.Card, error) {
 	cards := make(map[string]*scorecard.Card)
 	err := set.Require("builds of nines", func(in sliceset.Input) ([]sliceset.Property, error) {
-		c, err := readCard(in.Dir)
+		c, err := scorecard.Read(in.Dir)
 		if err != nil {
 			return nil, err
 		}

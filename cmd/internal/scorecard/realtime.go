@@ -8,10 +8,10 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/stored"
 	"nines/bench/scenario"
 	"nines/cmd/internal/runner"
 	"nines/internal/comparison/scorecard"
-	"nines/results"
 )
 
 // A stuckStep is the step in which the virtual time of a system stopped.
@@ -75,13 +75,12 @@ func hasViolation(systemDir string) bool {
 
 // violationsIn returns the trials of a step that have found a violation, even if the step has not ended.
 func violationsIn(stepDir string) (all []analysis.Summary) {
-	run, err := results.Open(stepDir)
+	run, err := stored.Open(context.Background(), stepDir) // the answer must not depend on an interruption
 	if err != nil {
 		return nil
 	}
-	for _, trial := range run.TrialDirs() {
-		var s analysis.Summary
-		if results.ReadTrialSummary(trial, &s) == nil && s.Verdict == analysis.VerdictIllegal {
+	for _, s := range run.Summaries {
+		if s.Verdict == analysis.VerdictIllegal {
 			all = append(all, s)
 		}
 	}

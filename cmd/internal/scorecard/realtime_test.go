@@ -3,8 +3,10 @@ package scorecard
 import (
 	"path/filepath"
 	"testing"
+	"time"
 
 	"nines/analysis"
+	"nines/bench"
 	"nines/results"
 )
 
@@ -19,12 +21,16 @@ func TestViolationInVirtualTimeIsFound(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		trialDir, err := trial.Finish(results.Facts{}, nil, nil)
+		read := bench.Sample{Due: 3, Sent: 3, Done: 4, Session: 2, Result: 7, Kind: bench.Read, Outcome: bench.OK, Class: bench.Main}
+		if want {
+			read.Result = 0
+		}
+		err = trial.Samples.Record([]bench.Sample{{Due: 1, Sent: 1, Done: 2, Session: 1, Arg: 7, Kind: bench.Write, Outcome: bench.OK, Class: bench.Main}, read})
 		if err != nil {
 			t.Fatal(err)
 		}
-		summary := map[string]any{"schema": results.Schema, "verdict": verdict}
-		if err := results.WriteJSON(filepath.Join(trialDir, results.TrialSummaryFile), summary); err != nil {
+		facts := results.Facts{Nodes: []string{"n1"}, Duration: time.Second, Guarantees: results.Guarantees{Reads: "linearizable"}}
+		if _, err := trial.Finish(facts, nil, nil); err != nil {
 			t.Fatal(err)
 		}
 		if got := hasViolation(dir); got != want {

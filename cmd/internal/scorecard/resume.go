@@ -1,12 +1,14 @@
 package scorecard
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/stored"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
@@ -45,8 +47,8 @@ func (r *scoreRun) remaining(plans []systemPlan, groups []*group) (left []system
 }
 
 func hasEnded(stepDir string) bool {
-	run, err := results.Open(stepDir)
-	return err == nil && run.Manifest().Ended != nil
+	run, err := stored.Open(context.Background(), stepDir)
+	return err == nil && run.Manifest().Ended != nil && run.Manifest().Gaps == nil
 }
 
 // replacedDir is where the directory of a system keeps the steps that were run again.

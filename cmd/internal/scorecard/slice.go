@@ -64,7 +64,7 @@ func (r *scoreRun) openSlice(ctx context.Context, dir string) (lock *os.File, er
 	if lock, err = sliceset.LockAgain(ctx, dir, show); err != nil {
 		return nil, err
 	}
-	earlier, err := readCard(dir)
+	earlier, err := scorecard.Read(dir)
 	if err == nil {
 		err = checkSameSlice(dir, earlier, r.card)
 	}
@@ -115,6 +115,9 @@ func reportSlice(t console.Terminal, o console.Mode, dir string, c *scorecard.Ca
 		return err
 	}
 	var b strings.Builder
+	if c.Incomplete != "" && c.Slices[0].Complete {
+		fmt.Fprintf(&b, "Incomplete: %s\n", c.Incomplete)
+	}
 	for _, row := range c.Rows {
 		if steps := describeOwnSteps(&row, c.Slice); steps != "" {
 			fmt.Fprintf(&b, "%s: %s\n", row.System, steps)

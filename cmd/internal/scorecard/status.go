@@ -4,13 +4,12 @@ import (
 	"nines/analysis"
 	"nines/cmd/internal/exit"
 	"nines/internal/comparison/scorecard"
-	"nines/internal/measurement/slicerecord"
 )
 
 // exitStatus returns the exit status of a scorecard. A violation for which its protocol is known is a
 // result like any other.
 func exitStatus(c *scorecard.Card) (status error) {
-	if slicerecord.Gaps(c.Slices) != nil {
+	if c.Lacks() != "" {
 		status = exit.Status(exit.Invalid)
 	}
 	for i := range c.Rows {

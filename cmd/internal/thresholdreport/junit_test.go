@@ -59,7 +59,7 @@ func TestJUnit(t *testing.T) {
 		if got := readCases(t, o.JUnit); !slices.Equal(got, []string{"nines run completes: error"}) {
 			t.Errorf("if the command were killed, the report would have %q", got)
 		}
-		c.EvaluateRecorded(trials, nil, "")
+		c.EvaluateRecorded(trials, nil)
 		return exit.Status(exit.Invalid)
 	})
 	if err != exit.Status(exit.Breached) {
@@ -79,7 +79,7 @@ func TestJUnit(t *testing.T) {
 func TestNothingPassesIfTheCommandFails(t *testing.T) {
 	o := Options{Command: "nines run", Thresholds: []string{"throughput > 50"}, JUnit: filepath.Join(t.TempDir(), "junit.xml")}
 	err := Run(t.Context(), io.Discard, o, func(c *Checks) error {
-		c.EvaluateRecorded([]analysis.Summary{summary("a", analysis.VerdictOK, 100)}, nil, "")
+		c.EvaluateRecorded([]analysis.Summary{summary("a", analysis.VerdictOK, 100)}, nil)
 		return fmt.Errorf("%w at postgres://user:hunter2secret@db/x", exit.ErrInterrupted)
 	})
 	got := readCases(t, o.JUnit)
@@ -125,7 +125,7 @@ func TestFilesKeepTheWarningsAboutAPass(t *testing.T) {
 	junit := filepath.Join(dir, "junit.xml")
 	o := Options{Command: "nines run", Thresholds: []string{"throughput < 500"}, JUnit: junit}
 	err := Run(t.Context(), io.Discard, o, func(c *Checks) error {
-		c.EvaluateRecorded([]analysis.Summary{summary("a", analysis.VerdictOK, 100)}, nil, "")
+		c.EvaluateRecorded([]analysis.Summary{summary("a", analysis.VerdictOK, 100)}, nil)
 		c.Record(dir, true)
 		return nil
 	})

@@ -97,7 +97,7 @@ func (c *Checks) readBaselines(plans []Plan) error {
 			}
 			if r.baseline.Trials == nil {
 				var err error
-				if r.baseline, err = resultdir.ReadForComparison(filepath.Join(c.Baseline, r.name)); err != nil {
+				if r.baseline, err = c.open(filepath.Join(c.Baseline, r.name)); err != nil {
 					return exit.BadInput(fmt.Errorf("--baseline: %w", err))
 				}
 				if why := resultdir.WhyPartial(&r.baseline); why != "" {

@@ -96,13 +96,12 @@ func (c *Checks) deferredCases() (cases []testCase) {
 	return cases
 }
 
-// Doubt applies to the results so far of the run in dir, which lacks trials for the given reason. No threshold passes,
-// and one fails only if the missing trials could not change that.
-func (c *Checks) Doubt(dir, why string) {
-	if c == nil {
-		return
+// Doubt applies to the results so far of a run, if it has gaps. No threshold passes then, and one fails only if the
+// missing trials could not change that.
+func (c *Checks) Doubt(run *results.Run) {
+	if m := run.Manifest(); c != nil && m.Gaps != nil {
+		c.doubt("the run is incomplete: "+m.DescribeGaps(), func(r *Result) bool { return r.Run == "" || r.Run == filepath.Base(run.Dir()) })
 	}
-	c.doubt(why, func(r *Result) bool { return r.Run == "" || r.Run == filepath.Base(dir) })
 }
 
 // doubt applies the rule of [Checks.Doubt] to the affected results, unless why is empty.
@@ -117,22 +116,18 @@ func (c *Checks) doubt(why string, affected func(*Result) bool) {
 	}
 }
 
-// doubtBaseline makes the comparisons of the named run with its baseline inconclusive, if that lacks the trials of a slice.
+// doubtBaseline makes the comparisons of the named run with its baseline inconclusive, if that is incomplete.
 func (c *Checks) doubtBaseline(name string, baseline *compare.Run) {
 	c.doubt(resultdir.WhyPartial(baseline), func(r *Result) bool { return r.Run == name && r.usesBaseline })
 }
 
-// EvaluateCompared is [Checks.EvaluateRecorded] for two runs, either of which may be a slice or an incomplete merge.
+// EvaluateCompared is [Checks.EvaluateRecorded] for two runs, either of which may be a slice or have gaps.
 func (c *Checks) EvaluateCompared(run, baseline *compare.Run) []Result {
 	if c == nil {
 		return nil
 	}
-	partial, interrupted := resultdir.WhyPartial(run), ""
-	if planned := len(run.Manifest.Trials); partial == "" && planned > len(run.Trials) {
-		interrupted = fmt.Sprintf("only %d of the %d trials in %s are complete", len(run.Trials), planned, run.Dir)
-	}
-	c.EvaluateRecorded(run.Summaries(), baseline.Summaries(), interrupted)
-	c.Doubt(run.Dir, partial)
+	c.EvaluateRecorded(run.Summaries(), baseline.Summaries())
+	c.doubt(resultdir.WhyPartial(run), func(*Result) bool { return true })
 	c.doubtBaseline("", baseline)
 	return c.results
 }

@@ -44,6 +44,7 @@ type Checks struct {
 	Options
 	warnings io.Writer
 	secrets  *redact.Secrets
+	open     func(dir string) (compare.Run, error)
 	flags    []check
 	runs     []*run
 	warned   []string // the warnings about thresholds so far
@@ -108,6 +109,7 @@ const regressionTest = "regression test"
 func Run(ctx context.Context, w io.Writer, o Options, command func(*Checks) error) error {
 	secrets := redact.FromContext(ctx)
 	c := &Checks{Options: o, warnings: secrets.Writer(w), secrets: secrets}
+	c.open = func(dir string) (compare.Run, error) { return resultdir.ReadForComparison(ctx, dir) }
 	if err := Reserve(ctx, o, ErrRunning); err != nil {
 		return err
 	}
@@ -200,7 +202,7 @@ func (c *Checks) noteDifferences(r *run, dir string) {
 	if r.baseline.Trials == nil || c.deferred {
 		return
 	}
-	current, err := resultdir.ReadForComparison(dir)
+	current, err := c.open(dir)
 	var both compare.Comparison
 	if err == nil {
 		both, err = compare.Chosen{}.Runs(r.baseline, current)
@@ -214,16 +216,13 @@ func (c *Checks) noteDifferences(r *run, dir string) {
 }
 
 // EvaluateRecorded applies the thresholds to results that existed before the command, and returns
-// the outcomes, after those of [Checks.AddShown]. If incomplete says why trials are missing, no threshold passes.
-func (c *Checks) EvaluateRecorded(trials, baseline []analysis.Summary, incomplete string) []Result {
+// the outcomes, after those of [Checks.AddShown].
+func (c *Checks) EvaluateRecorded(trials, baseline []analysis.Summary) []Result {
 	if c == nil {
 		return nil
 	}
 	c.runs = []*run{{checks: c.flags}}
 	c.evaluate(c.runs[0], trials, baseline)
-	if incomplete != "" {
-		c.withholdPasses(incomplete)
-	}
 	return c.results
 }
 

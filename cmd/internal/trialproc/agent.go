@@ -16,15 +16,15 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/server"
+	"nines/analysis/stored"
 	"nines/bench"
-	"nines/cmd/internal/resultdir"
 	"nines/internal/load/remote"
 	"nines/internal/run/assembly"
 )
 
 // ServeAgent makes this process a load agent, which takes its task from in and responds on out.
 func ServeAgent(ctx context.Context, in io.Reader, out io.Writer) error {
-	debug.SetGCPercent(resultdir.GCPercent)
+	debug.SetGCPercent(stored.GCPercent)
 	signal.Ignore(syscall.SIGPIPE) // the end of stdin signals that the trial is gone
 	if out == os.Stdout {
 		os.Stdout = os.Stderr // a library that prints must not corrupt the protocol

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/stored"
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/cmd/internal/credentials"
@@ -42,7 +43,7 @@ type Request struct {
 
 // Run runs the trial in this process.
 func (c *Request) Run(ctx context.Context, stdin io.Reader, stdout, stderr io.Writer, outside assembly.Outside) error {
-	debug.SetGCPercent(resultdir.GCPercent)
+	debug.SetGCPercent(stored.GCPercent)
 	signal.Ignore(syscall.SIGPIPE) // clean up even if the parent is gone
 	defer kubetarget.RemoveIfOrphaned(os.Getenv)
 	ctx, cancel := context.WithCancelCause(ctx)

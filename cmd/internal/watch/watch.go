@@ -18,6 +18,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/report"
+	"nines/analysis/stored"
 	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/cmd/internal/capacity"
@@ -114,7 +115,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 		return err
 	}
 	if c.Load == 0 && (c.For == 0 || c.For > time.Minute) { // probes allocate little, so a small heap costs little CPU time
-		defer debug.SetGCPercent(debug.SetGCPercent(resultdir.LongTrialGCPercent))
+		defer debug.SetGCPercent(debug.SetGCPercent(stored.LongTrialGCPercent))
 	}
 	unwatch, err := show.ServeMetrics(c.Metrics)
 	if err != nil {

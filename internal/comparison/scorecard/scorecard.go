@@ -37,12 +37,13 @@ const (
 
 // A Card is the content of scorecard.json. Before the first step, its rows have only their names, kinds and steps.
 type Card struct {
-	Schema   int              `json:"schema"`
-	Command  []string         `json:"command"`
-	Started  time.Time        `json:"started"`
-	Versions results.Versions `json:"versions"`
-	Machine  results.Machine  `json:"machine"`
-	Rows     []Row            `json:"systems"`
+	Schema     int              `json:"schema"`
+	Incomplete string           `json:"incomplete,omitempty"` // see [Card.Lacks]
+	Command    []string         `json:"command"`
+	Started    time.Time        `json:"started"`
+	Versions   results.Versions `json:"versions"`
+	Machine    results.Machine  `json:"machine"`
+	Rows       []Row            `json:"systems"`
 
 	Comparisons []*rounds.Comparison `json:"comparisons,omitempty"` // one for each class
 
@@ -94,6 +95,8 @@ type Row struct {
 	System  string   `json:"system"` // also the name of its directory
 	Commit  bool     `json:"commit_protocol"`
 	Planned []string `json:"steps,omitempty"` // see [Row.Plans]
+	// CostAtHalfLoad means that the messages and fsyncs are those of [LoadStep], instead of [CostStep].
+	CostAtHalfLoad bool `json:"cost_at_half_load,omitempty"`
 
 	Split map[string]Assignment `json:"split,omitempty"` // by step, if the scorecard has slices
 
@@ -153,13 +156,8 @@ type Row struct {
 	Steps      Steps `json:"-"`
 }
 
-// Plans reports whether a step is meant to run for the system. Earlier releases listed no steps, and had three.
-func (r *Row) Plans(step string) bool {
-	if r.Planned == nil {
-		return step == FaultStep || step == SearchStep || step == LoadStep
-	}
-	return slices.Contains(r.Planned, step)
-}
+// Plans reports whether a step is meant to run for the system.
+func (r *Row) Plans(step string) bool { return slices.Contains(r.Planned, step) }
 
 // A Fault is a system's cell in the table of faults.
 type Fault struct {

@@ -58,6 +58,7 @@ func (s *Steps) ByName() map[string]*Step {
 type Step struct {
 	Trials   []analysis.Summary
 	Settings map[string]string // the effective fields of its scenario, by path
-	// Violations replaces Trials for a step that did not end. Its other trials would give values and a verdict on too little.
+	Gaps     string            // see [results.Manifest.DescribeGaps]
+	// Violations replaces Trials for a step that did not end, or has gaps. Its other trials would give values and a verdict on too little.
 	Violations []analysis.Summary
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"nines/analysis/plot"
 	reports "nines/analysis/report"
 	"nines/analysis/saturation"
+	"nines/analysis/stored"
 	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
@@ -73,8 +75,8 @@ func runCharts(dir string) ([]plot.Chart, error) {
 }
 
 func scorecardCharts(dir string) ([]plot.Chart, error) {
-	var c scorecard.Card
-	if err := readJSON(filepath.Join(dir, scorecard.File), &c); err != nil {
+	c, err := scorecard.Read(dir)
+	if err != nil {
 		return nil, err
 	}
 	for i := range c.Rows {
@@ -93,20 +95,16 @@ func scorecardCharts(dir string) ([]plot.Chart, error) {
 			}
 		}
 	}
-	return reports.ScorecardCharts(&c), nil
+	return reports.ScorecardCharts(c), nil
 }
 
 func recordedSummaries(dir string) (m results.Manifest, all []analysis.Summary, err error) {
-	run, err := results.Open(dir)
+	run, err := stored.Open(context.Background(), dir)
 	if err != nil {
 		return m, nil, err
 	}
-	for _, trial := range run.TrialDirs() {
-		var s analysis.Summary
-		if err := results.ReadTrialSummary(trial, &s); err != nil {
-			return m, nil, err
-		}
-		all = append(all, s)
+	if m = run.Manifest(); m.Gaps != nil {
+		return m, nil, fmt.Errorf("%s is incomplete: %s", dir, m.DescribeGaps())
 	}
-	return run.Manifest(), all, nil
+	return m, run.Summaries, nil
 }

@@ -1,4 +1,4 @@
-package resultdir
+package stored
 
 import (
 	"context"
@@ -12,7 +12,6 @@ import (
 	"sync/atomic"
 
 	"nines/analysis"
-	"nines/cmd/internal/exit"
 	"nines/internal/base/buildid"
 	"nines/results"
 )
@@ -21,17 +20,8 @@ import (
 // default, garbage would be half of the heap, and an hour at 20,000 op/s must fit into 2 GB.
 const LongTrialGCPercent = 25
 
-// Summarize analyses a trial, unless ctx ends meanwhile. If ctx has already ended, the user has stopped the
-// measurement to get its results, so the analysis is completed.
-func Summarize(ctx context.Context, dir string) (analysis.Summary, error) {
-	if ctx.Err() != nil {
-		return summarize(dir)
-	}
-	return exit.InterruptibleValue(ctx, func() (analysis.Summary, error) { return summarize(dir) })
-}
-
-// summarize is [analysis.Trial], trading time for memory if the trial is long.
-func summarize(dir string) (analysis.Summary, error) {
+// Summarize is [analysis.Trial], trading time for memory if the trial is long.
+func Summarize(dir string) (analysis.Summary, error) {
 	if isLong(dir) {
 		defer debug.SetGCPercent(debug.SetGCPercent(LongTrialGCPercent))
 	}
@@ -67,10 +57,10 @@ func binaryID() string {
 // manyTrials is the number of summaries, of about 100 kB each, from which [GCPercent] would cost too much memory.
 const manyTrials = 200
 
-// SummarizeAll analyses the trials, reusing summaries that this build wrote. It uses one worker for
+// summarizeAll analyses the trials, reusing summaries that this build wrote. It uses one worker for
 // every two CPUs, because each analysis is itself concurrent and holds its trial in memory. Long trials,
 // which take gigabytes, are analysed one at a time.
-func SummarizeAll(ctx context.Context, dirs []string) ([]analysis.Summary, error) {
+func summarizeAll(ctx context.Context, dirs []string) ([]analysis.Summary, []error) {
 	all, errs := make([]analysis.Summary, len(dirs)), make([]error, len(dirs))
 	var (
 		working sync.WaitGroup
@@ -92,7 +82,7 @@ func SummarizeAll(ctx context.Context, dirs []string) ([]analysis.Summary, error
 			defer alone.Unlock()
 		}
 		if ctx.Err() == nil {
-			all[i], errs[i] = Summarize(ctx, dirs[i])
+			all[i], errs[i] = Summarize(dirs[i])
 		}
 	}
 	for range min(max(2, runtime.GOMAXPROCS(0)/2), len(dirs)) {
@@ -103,15 +93,7 @@ func SummarizeAll(ctx context.Context, dirs []string) ([]analysis.Summary, error
 		})
 	}
 	working.Wait()
-	if ctx.Err() != nil {
-		return nil, exit.ErrInterrupted
-	}
-	for _, err := range errs {
-		if err != nil {
-			return nil, exit.BadInput(err)
-		}
-	}
-	return all, nil
+	return all, errs
 }
 
 // GCPercent is the GOGC of trial processes, so that garbage collection takes less CPU time from the

@@ -1,0 +1,173 @@
+package results
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"nines/internal/base/quorum"
+	"nines/internal/base/recordvalues"
+	"nines/internal/base/tree"
+)
+
+// This file brings the records of earlier releases up to date, so that no reader needs to know about those releases.
+// Its names, texts and defaults are theirs, so they never change. Schema 1 gained fields with each release, which is why
+// each step fills in only what is absent.
+
+// ReadFacts reads the trial.json in dir, and migrates it to [FactsSchema]. The result keeps the number of its file.
+func ReadFacts(dir string) (Facts, error) {
+	var f Facts
+	if err := readVersioned(filepath.Join(dir, FactsFile), "nines trial", FactsSchema, &f); err != nil {
+		return Facts{}, err
+	}
+	if f.Schema == 1 {
+		f.inferFromNames()
+		f.inferFromRun(filepath.Join(dir, "..", ".."))
+	}
+	return f, nil
+}
+
+// inferFromNames fills in what schema 1 stated only in a message or a name.
+func (f *Facts) inferFromNames() {
+	if f.FailureKind == "" && strings.Contains(f.Failure, "the client has failed") {
+		f.FailureKind = recordvalues.ClientFailed
+	}
+	g := &f.Guarantees
+	if g.Design == (recordvalues.Design{}) {
+		g.Design.Synchronous = f.Adapter == "3pc"
+		g.Design.ScenarioTiming = f.Adapter == "etcd"
+	}
+	// The configuration of an existing cluster is unknown. A system file may have any name, and cites no source.
+	fromFile := g.Survives != "" && g.Source == ""
+	if !g.Design.Quorum.Declared() && !g.Design.PrimaryAlone && !fromFile && f.startedCluster() {
+		g.Design.Quorum = UndeclaredQuorum(f.Adapter, f.Settings)
+	}
+	for _, v := range f.Variant {
+		number, ofKnee := strings.CutSuffix(v.Value, "% of knee")
+		if percent, _ := strconv.ParseFloat(number, 64); v.Name == "rate" && ofKnee && percent > 0 && f.Knee == 0 {
+			f.Knee = 100 * f.Rate / percent
+		}
+	}
+}
+
+func (f *Facts) startedCluster() bool { return f.Host != Endpoints && f.Elsewhere == nil }
+
+// UndeclaredQuorum returns the quorum of a built-in system of the releases that recorded none.
+func UndeclaredQuorum(adapter string, settings map[string]string) quorum.Rule {
+	switch adapter {
+	case "paxos", "paxos-classic":
+		flexible, _ := quorum.Parse(settings["quorums"]) // it is empty for majorities
+		return cmp.Or(flexible, quorum.Majority())
+	case "etcdraft", "hashiraft", "raft", "omnipaxos", "2pc-raft", "etcd", "nats", "patroni", "zookeeper":
+		return quorum.Majority()
+	case "2pc", "3pc", "paxoscommit", "pg2pc", "redis-cluster", "valkey-cluster":
+		return quorum.All()
+	case "redis", "valkey":
+		wait, _ := strconv.Atoi(settings["wait"]) // an absent setting is 0
+		connected, _ := strconv.Atoi(settings["min-replicas"])
+		return quorum.ElectedPrimary(max(wait, connected))
+	}
+	return quorum.Rule{}
+}
+
+// inferFromRun fills in what schema 1 stated only in the manifest of the run in dir.
+func (f *Facts) inferFromRun(dir string) {
+	lacksScenario := f.Scenario == nil && f.startedCluster()
+	if f.Machine != (recordvalues.Machine{}) && !lacksScenario {
+		return
+	}
+	run, err := Open(dir)
+	if err != nil { // the trial was copied out of its run
+		return
+	}
+	f.Machine = cmp.Or(f.Machine, run.trialMachine())
+	if lacksScenario {
+		f.Scenario = conditionsIn(run.manifest.Scenario, f.Virtual)
+	}
+}
+
+// conditionsIn returns the conditions that the text of a scenario states, or nil if it has no fields.
+func conditionsIn(scenario string, virtual bool) *recordvalues.Scenario {
+	var fields map[string]any
+	if root, err := tree.Parse(ManifestFile, []byte(scenario)); err != nil || root == nil || root.Decode(&fields) != nil {
+		return nil
+	}
+	if fields["matrix"] != nil && fields["disk"] == nil { // such a scenario omits the default disk, which depends on the time
+		fields["disk"] = map[string]any{"kind": "files"}
+		if virtual {
+			fields["disk"] = map[string]any{"kind": "memory", "sync": "500us"}
+		}
+	}
+	field := func(path string) string {
+		var at any = fields
+		for name := range strings.SplitSeq(path, ".") {
+			mapping, _ := at.(map[string]any)
+			at = mapping[name]
+		}
+		if at == nil {
+			return ""
+		}
+		return fmt.Sprint(at)
+	}
+	s := &recordvalues.Scenario{DiskKind: field("disk.kind")}
+	s.DiskSync, _ = time.ParseDuration(field("disk.sync")) // a disk of files has none
+	for _, byDefault := range []Variable{
+		{"host", "inproc"},
+		{"transport", "messages"},
+		{"timing.heartbeat", "100ms"},
+		{"timing.election", "1s"},
+		{"disk.bandwidth", ""},
+		{"batch.max_bytes", "1MiB"},
+		{"batch.max_entries", "1024"},
+		{"batch.snapshot_every", "10000"},
+		{"batch.trailing", "5000"},
+		{"load.abandon", "10s"},
+		{"load.policy", "round-robin"},
+		{"load.forward", "on"},
+	} {
+		if v := field(byDefault.Name); v != "" && v != byDefault.Value {
+			s.Changed = append(s.Changed, recordvalues.ChangedField{Path: byDefault.Name, Value: v, Default: byDefault.Value, Condition: true})
+		}
+	}
+	return s
+}
+
+// verifyUnlisted is [Verify] for a trial that has no list of its files, as in schema 1. It checks that the records exist.
+// Their readers notice a cut, unless it is at the end of a line. For that, the stored summary is the only witness.
+func verifyUnlisted(dir string, have []File) (problems []string, err error) {
+	lacks := func(name string) bool { return fileNamed(have, name).Name == "" }
+	if lacks(FactsFile) {
+		return []string{FactsFile + " is missing"}, nil
+	}
+	var facts Facts
+	if err := readVersioned(filepath.Join(dir, FactsFile), "nines trial", FactsSchema, &facts); err != nil {
+		return nil, err
+	}
+	if facts.Schema > 1 {
+		return []string{FilesFile + " is missing"}, nil
+	}
+	type episode struct{ Redundancy *struct{} }
+	var seen struct{ Episodes []episode } // one for each fault
+	_ = ReadTrialSummary(dir, &seen)      // without it, there is less to check
+	needed := map[string]bool{
+		SamplesFile: true, FaultsFile: true, EventsFile: true, TxnsFile: facts.Txns,
+		PositionsFile: slices.ContainsFunc(seen.Episodes, func(e episode) bool { return e.Redundancy != nil }),
+	}
+	for _, name := range recordFiles() {
+		if needed[name] && lacks(name) {
+			problems = append(problems, name+" is missing")
+		}
+	}
+	if problems != nil {
+		return problems, nil
+	}
+	faults, err := ReadFaults(filepath.Join(dir, FaultsFile))
+	if err == nil && len(faults) < len(seen.Episodes) {
+		problems = append(problems, fmt.Sprintf("%s is cut to %d of its %d faults", FaultsFile, len(faults), len(seen.Episodes)))
+	}
+	return problems, err
+}
