@@ -5,6 +5,8 @@ package authorities
 
 import (
 	"bytes"
+	"cmp"
+	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
@@ -57,4 +59,21 @@ func Rooted(file string) (*x509.CertPool, error) {
 		}
 	}
 	return pool, nil
+}
+
+// Verify replaces the check of crypto/tls in a [tls.Config.VerifyConnection]. It verifies the server's certificate with
+// the options, and with the intermediate authorities that the server sent. more, if not nil, checks the chains further.
+func Verify(state tls.ConnectionState, o x509.VerifyOptions, more func(chains [][]*x509.Certificate) error) error {
+	o.Intermediates = cmp.Or(o.Intermediates, x509.NewCertPool()).Clone()
+	for _, c := range state.PeerCertificates[1:] {
+		o.Intermediates.AddCert(c)
+	}
+	chains, err := state.PeerCertificates[0].Verify(o)
+	if err == nil && more != nil {
+		err = more(chains)
+	}
+	if err != nil {
+		return &tls.CertificateVerificationError{UnverifiedCertificates: state.PeerCertificates, Err: err}
+	}
+	return nil
 }

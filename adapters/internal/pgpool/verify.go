@@ -86,21 +86,12 @@ func (v *verifier) readRoots(file string) error {
 
 // verifyConnection is a [tls.Config.VerifyConnection].
 func (v *verifier) verifyConnection(state tls.ConnectionState) error {
-	if err := v.verify(state.PeerCertificates[0], state.PeerCertificates[1:]); err != nil {
-		return &tls.CertificateVerificationError{UnverifiedCertificates: state.PeerCertificates, Err: err}
-	}
-	return nil
+	return authorities.Verify(state, x509.VerifyOptions{Roots: v.roots, Intermediates: v.intermediates}, v.checkChains)
 }
 
-func (v *verifier) verify(leaf *x509.Certificate, intermediates []*x509.Certificate) error {
-	o := x509.VerifyOptions{Roots: v.roots, Intermediates: v.intermediates.Clone()}
-	for _, c := range intermediates {
-		o.Intermediates.AddCert(c)
-	}
-	chains, err := leaf.Verify(o)
-	if err != nil {
-		return err
-	}
+// checkChains adds the checks of OpenSSL and libpq to those of Go.
+func (v *verifier) checkChains(chains [][]*x509.Certificate) error {
+	leaf := chains[0][0]
 	chains = slices.DeleteFunc(chains, func(chain []*x509.Certificate) bool { return !authorities.IsRoot(chain[len(chain)-1]) })
 	if len(chains) == 0 { // the system's store has an intermediate authority without its root
 		return x509.UnknownAuthorityError{Cert: leaf}

@@ -16,6 +16,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
+	"nines/adapters/internal/authorities"
 	"nines/adapters/internal/connstring"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/database"
@@ -125,25 +126,13 @@ func setTLS(cfg connstring.MySQL, c *tls.Config, secure bool, address string) er
 	case cfg.TLS != nil && cfg.TLS.InsecureSkipVerify && c.RootCAs == nil:
 		c.InsecureSkipVerify = true
 	case cfg.SSLMode == "VERIFY_CA" && !c.InsecureSkipVerify: // the certificates that MySQL generates name no host
-		c.InsecureSkipVerify, c.VerifyConnection = true, verifyChain(c.RootCAs)
+		anyName := x509.VerifyOptions{Roots: c.RootCAs}
+		c.InsecureSkipVerify = true
+		c.VerifyConnection = func(state tls.ConnectionState) error { return authorities.Verify(state, anyName, nil) }
 	}
 	c.ServerName, _, _ = net.SplitHostPort(address)
 	cfg.TLS = c
 	return nil
-}
-
-// verifyChain returns a [tls.Config.VerifyConnection] that accepts any host name.
-func verifyChain(roots *x509.CertPool) func(tls.ConnectionState) error {
-	return func(state tls.ConnectionState) error {
-		o := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
-		for _, c := range state.PeerCertificates[1:] {
-			o.Intermediates.AddCert(c)
-		}
-		if _, err := state.PeerCertificates[0].Verify(o); err != nil {
-			return &tls.CertificateVerificationError{UnverifiedCertificates: state.PeerCertificates, Err: err}
-		}
-		return nil
-	}
 }
 
 var sslModeParameter = regexp.MustCompile(`(?i)\bssl[-_]?mode=\w+`)

@@ -9,6 +9,7 @@ import (
 	goredis "github.com/redis/go-redis/v9"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/authorities"
 	"nines/adapters/internal/connstring"
 )
 
@@ -52,19 +53,13 @@ func acceptAlso(config *tls.Config, address string, names func() []string) *tls.
 	config.InsecureSkipVerify = true // VerifyConnection replaces the check, which takes only one name
 	config.VerifyConnection = func(state tls.ConnectionState) error {
 		leaf := state.PeerCertificates[0]
-		o := x509.VerifyOptions{DNSName: own, Roots: config.RootCAs, Intermediates: x509.NewCertPool()}
+		o := x509.VerifyOptions{DNSName: own, Roots: config.RootCAs}
 		for _, name := range names() {
 			if name != "" && leaf.VerifyHostname(name) == nil {
 				o.DNSName = name
 			}
 		}
-		for _, c := range state.PeerCertificates[1:] {
-			o.Intermediates.AddCert(c)
-		}
-		if _, err := leaf.Verify(o); err != nil {
-			return &tls.CertificateVerificationError{UnverifiedCertificates: state.PeerCertificates, Err: err}
-		}
-		return nil
+		return authorities.Verify(state, o, nil)
 	}
 	return config
 }
