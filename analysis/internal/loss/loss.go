@@ -20,14 +20,15 @@ import (
 // Fates holds what happened to the writes of one trial.
 type Fates struct {
 	*record.Trial
-	Messages     *MessageHistory    // nil unless the workload is messages
-	WatchEvents  *EventHistory      // nil unless the workload is watchers
-	once         []onceWritten      // sorted by key; nil unless probes write each key once
-	onceLost     map[uint64]fate    // by key, those of them that were lost
-	workloadLost []fate             // the lost writes that are not in once
-	imported     *Writes            // nil unless an imported history has final reads
-	evidence     func() *evidence   // collected only if several faults could have lost a write
-	restarts     func() [][]restart // of each span
+	Messages        *MessageHistory    // nil unless the workload is messages
+	WatchEvents     *EventHistory      // nil unless the workload is watchers
+	once            []onceWritten      // sorted by key; nil unless probes write each key once
+	onceLost        map[uint64]fate    // by key, those of them that were lost
+	workloadLost    []fate             // the lost writes that are not in once
+	imported        *Writes            // nil unless an imported history has final reads
+	importedByFault []Writes           // its part of each span
+	evidence        func() *evidence   // collected only if several faults could have lost a write
+	restarts        func() [][]restart // of each span
 }
 
 // Of compares a trial's final reads with its probes, or its deliveries with its publishes.

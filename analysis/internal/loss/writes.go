@@ -192,6 +192,9 @@ const beforeFault = time.Second
 // the next fault, or the end. The first fault also gets everything before it. A lost write counts for
 // the fault that lost it, because a power loss drops unsynced writes of any age.
 func (t *Fates) OfFault(k int) *Writes {
+	if t.imported != nil {
+		return &t.importedByFault[k]
+	}
 	from, until := t.Spans[k].Start-beforeFault, bench.Never
 	if k == 0 {
 		from = -bench.Never

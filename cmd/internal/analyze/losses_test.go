@@ -39,3 +39,27 @@ func TestLostWritesOfHistories(t *testing.T) {
 		})
 	}
 }
+
+// The writes before 1 s are lost, unless the final reads find them.
+func TestLostWritesOfEachFault(t *testing.T) {
+	history := func(found bool, faults string) Request {
+		text := historyHeader + ",class\n1,n1,write,z,99,,ok,7000,7001,main\n1,n1,read,z,,99,ok,8000,8001,final\n"
+		for k := 1; k <= 20; k++ {
+			result := map[bool]string{true: fmt.Sprint(k)}[found]
+			text += fmt.Sprintf("1,n1,write,k%d,%[1]d,,ok,%d,%d,main\n1,n1,read,k%[1]d,,%[4]s,ok,%d,%d,final\n", k, 10*k, 10*k+1, result, 9000+10*k, 9001+10*k)
+		}
+		r := ofText(t, text)
+		r.Faults = tempFile(t, "fault,start_ms,end_ms,nodes\n"+faults)
+		return r
+	}
+	const kill, other = "kill(n1),5000,6000,n1\n", "upgrade,2000,3000,n1\n"
+	for _, faults := range []string{kill, kill + "kill(n1),2000,3000,n1\n"} {
+		_, errs, _ := execute(t, history(false, faults), "lost_writes(fault=kill(n1)) = 0")
+		if !strings.Contains(errs, "FAIL") || !strings.Contains(errs, " 20") {
+			t.Errorf("%q: want a breach by 20 writes: %s", faults, errs)
+		}
+	}
+	analyzed(t, exit.OK, history(true, kill+other), "lost_writes(fault=kill(n1)) = 0")
+	either := history(false, kill+other)
+	wantInconclusive(t, summarized(t, either), "lost_writes(fault=kill(n1)) = 0", "lost_writes(fault=upgrade) = 0")
+}
