@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -14,6 +15,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/clitest"
+	"nines/cmd/internal/exit"
 	"nines/internal/test/golden"
 )
 
@@ -69,20 +71,44 @@ func TestWatchHTTP2(t *testing.T) {
 	}
 }
 
-func TestWatchSaysThatOnlyARedirectIsWatched(t *testing.T) {
+func TestWatchRefusesARedirect(t *testing.T) {
 	clitest.Slow(t)
+	var requests atomic.Int64
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
-		if q.URL.Path == "/" {
-			http.Redirect(w, q, "/app?ticket=madeup", http.StatusFound)
+		switch {
+		case q.URL.Path == "/late" && requests.Add(1) == 1:
+			w.WriteHeader(http.StatusServiceUnavailable)
+		case q.URL.Path != "/direct":
+			w.Header().Set("Location", "http://me:madeup@"+q.Host+"/app-7f3a;jsessionid=madeup?ticket=madeup#madeup")
+			w.WriteHeader(http.StatusFound)
 		}
 	}))
 	defer s.Close()
-	_, errs, _ := nines(t, "watch", "--http", s.URL+"/", "--http", s.URL+"/direct", "--for", "100ms", "--out", t.TempDir())
-	warnings := messagesWith(errs, s.URL)
-	if len(warnings) != 1 || !strings.Contains(warnings[0], s.URL+"/app") || strings.Contains(errs, "madeup") {
-		t.Fatalf("want one warning, with the target of the redirect but not its query:\n%s", errs)
+	messages := golden.Open(t)
+	for name, args := range map[string][]string{
+		"beside another URL": {"--http", s.URL + "/direct", "--http", s.URL + "/"},
+		"with --wait":        {"--http", s.URL + "/", "--wait"},
+		"after an outage":    {"--http", s.URL + "/late", "--wait"},
+	} {
+		dir := t.TempDir()
+		_, errs, code := nines(t, append([]string{"watch", "--for", "2s", "--out", dir}, args...)...)
+		refusals := messagesWith(errs, s.URL+"/app-7f3a")
+		if code != exit.Usage || len(refusals) != 1 || strings.Contains(errs, "madeup") {
+			t.Fatalf("%s: exit code %d, want a refusal with the target of the redirect but not its secrets:\n%s", name, code, errs)
+		}
+		messages.Check(t, name, refusals[0])
+		for _, pattern := range []string{"*.*", "*/*/*.*"} {
+			files, _ := filepath.Glob(filepath.Join(dir, pattern))
+			for _, file := range files {
+				if text, _ := os.ReadFile(file); strings.Contains(string(text), "app-7f3a") {
+					t.Errorf("%s: %s has the target of the redirect", name, file)
+				}
+			}
+		}
 	}
-	golden.Open(t).Check(t, "warning", warnings[0])
+	if _, errs, code := nines(t, "watch", "--http", s.URL+"/", "--status", "302", "--for", "100ms", "--out", t.TempDir()); code == exit.Usage {
+		t.Errorf("a redirect that --status names is refused:\n%s", errs)
+	}
 }
 
 // TestWatchPrintsNoLibraryLog provokes a log line of net/http, with bytes that follow a response.

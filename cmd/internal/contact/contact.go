@@ -51,13 +51,15 @@ func (t *Target) unusedKey(node int) uint64 {
 }
 
 // AwaitAny waits until at least one node responds, and returns the lowest latency of a read. It connects
-// to every node, so that no login delays the first probes. It gives up at once if all nodes refuse, and
-// otherwise after [RetryTime].
+// to every node, so that no login delays the first probes. It gives up at once if all nodes refuse or
+// one redirects, and otherwise after [RetryTime].
 func (t *Target) AwaitAny(ctx context.Context) (time.Duration, error) {
 	for began := time.Now(); ; time.Sleep(retryInterval) {
 		latency, errs := t.readAll(ctx, false)
 		refused, others := split(errs)
-		switch {
+		switch redirected := slices.IndexFunc(errs, isRedirect); {
+		case redirected >= 0: // the user has named the wrong URL, which no other node makes up for
+			return 0, errs[redirected]
 		case len(t.responded) > 0:
 			return latency, nil
 		case ctx.Err() != nil:
@@ -118,6 +120,11 @@ func split(errs []error) (refused, other error) {
 }
 
 func isRefusal(err error) bool { return errors.As(err, new(*refusal.Error)) }
+
+func isRedirect(err error) bool {
+	r, ok := errors.AsType[*refusal.Error](err)
+	return ok && r.Redirect != nil
+}
 
 // CheckWrites writes one key unless the clients are read-only, and returns a refusal if every node that
 // has responded denies that, or denies a consumer of messages. Other errors are left to the measurement.

@@ -20,7 +20,7 @@ type Command struct {
 	Method      string   `placeholder:"METHOD" group:"Target:" help:"With --http: the request method. Default: GET, or POST with --data."`
 	Header      []string `sep:"none" placeholder:"HEADER" group:"Target:" help:"With --http: a request header as 'NAME: VALUE', or @FILE with one header per line. Use a file for secrets. May be repeated."`
 	Data        string   `placeholder:"TEXT" group:"Target:" help:"With --http: the request body, or @FILE to read it from a file."`
-	Status      int      `placeholder:"CODE" group:"Target:" help:"With --http: the required status code. Default: any from 200 to 299, or a redirect if the URL has always redirected."`
+	Status      int      `placeholder:"CODE" group:"Target:" help:"With --http: the required status code. Default: any from 200 to 299, or 304. A redirect is a success only if this flag names it."`
 	Body        string   `placeholder:"TEXT" group:"Target:" help:"With --http: text that the response body must contain."`
 	Credentials string   `env:"NINES_CREDENTIALS" placeholder:"FILE" group:"Target:" help:"File of NAME=VALUE lines, read like environment variables, such as ETCDCTL_USER, REDISCLI_AUTH or PGPASSWORD."`
 

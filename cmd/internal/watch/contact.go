@@ -106,7 +106,7 @@ func (v *session) awaitResponse(ctx context.Context) (err error) {
 	case errors.Is(err, contact.ErrDown):
 		return exit.BadInput(fmt.Errorf("%w; to start during an outage, add --wait", err))
 	case err != nil:
-		return exit.BadInput(err)
+		return exit.BadInput(v.withTarget(err))
 	}
 	return nil
 }

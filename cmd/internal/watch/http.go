@@ -2,6 +2,7 @@ package watch
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 	"nines/adapters/host/endpoints"
 	"nines/cmd/internal/contact"
 	"nines/internal/base/redact"
+	"nines/internal/existing/refusal"
 	"nines/internal/existing/service"
 )
 
@@ -134,18 +136,15 @@ func (c *Request) addURLs(on *target, nodes *service.Cluster, get func(string) s
 		address, _, _ := strings.Cut(url, "?")
 		name := uniqueName(redact.Text(address), nodes.Nodes())
 		nodes.Add(name, h)
-		on.urls, on.endpoints = append(on.urls, h), append(on.endpoints, contact.URL(name, url, tls))
+		on.endpoints = append(on.endpoints, contact.URL(name, url, tls))
 	}
 	return nil
 }
 
-// redirects returns a warning for each URL that has only ever responded with a redirect.
-func (v *session) redirects() (all []string) {
-	for i, h := range v.on.urls {
-		if status, to := h.Redirect(); status != 0 {
-			all = append(all, fmt.Sprintf("%s redirects to %s (status %d): only the redirect is watched, so an outage behind it is not detected; pass that URL to --http to watch it",
-				v.on.facts.Nodes[i], v.secrets.Text(to), status))
-		}
+// withTarget adds the target of a redirect to a refusal, for the terminal.
+func (v *session) withTarget(err error) error {
+	if r, ok := errors.AsType[*refusal.Error](err); ok && r.Redirect != nil {
+		return fmt.Errorf("%w; %s", err, v.secrets.Text(r.Redirect.Advice()))
 	}
-	return all
+	return err
 }

@@ -160,9 +160,6 @@ func (v *session) record(ctx context.Context, files *results.Trial) (prober.Resu
 	v.base = w.Base
 	v.journal.subscribe(w.Event)
 	v.display.Line("%s", v.describe(w))
-	for _, text := range v.redirects() {
-		v.display.Line("%s", text)
-	}
 	shown.follow(w)
 	endSupervision := v.supervise(w, saver, cancel)
 	got, err := w.Run(ctx)

@@ -153,7 +153,6 @@ type target struct {
 	leavesKeys bool
 	funcs      clientfuncs.Funcs  // of the client
 	endpoints  []refusal.Endpoint // nil for --tcp and --exec
-	urls       []*service.HTTP    // the probers of --http, in the order of the nodes
 	command    string             // the executable of --exec
 	// start connects to the target. Node events are passed to onEvent.
 	start func(keys string, told func(time.Time, bench.Event)) (bench.Cluster, error)

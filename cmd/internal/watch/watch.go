@@ -198,10 +198,12 @@ func (c *Request) conclude(ctx context.Context, t console.Terminal, v *session, 
 		return err
 	}
 	if early := sum.Facts.Interrupted; early != nil {
-		fmt.Fprintf(t.Err, "nines: the watch stopped early, because %s\n", early.Why)
+		const stopped = "nines: the watch stopped early, because %s\n"
 		if v.refusal != nil {
+			fmt.Fprintf(t.Err, stopped, v.secrets.Message(v.withTarget(v.refusal).Error()))
 			return exit.Status(exit.Usage)
 		}
+		fmt.Fprintf(t.Err, stopped, early.Why)
 		return exit.Worse(exit.Status(exit.Invalid), exit.OfTrials(all))
 	}
 	return exit.OfTrials(all)

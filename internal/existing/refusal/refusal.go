@@ -9,6 +9,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -27,6 +28,22 @@ type Error struct {
 	Privilege bool
 	// Creating is true if what was refused is the creation of the table or collection.
 	Creating bool
+	// Redirect is set if the node responded with one.
+	Redirect *Redirect
+}
+
+// A Redirect is the error of a request that got one. Its text goes into results, so it lacks the target, whose path
+// can be a secret too.
+type Redirect struct {
+	Status int
+	To     string // "" if the response names none
+}
+
+func (r *Redirect) Error() string { return fmt.Sprintf("status %d (a redirect)", r.Status) }
+
+// Advice names the target and the fix, for the terminal.
+func (r *Redirect) Advice() string {
+	return fmt.Sprintf("it leads to %s: watch that URL instead, or pass --status %d to watch only the redirect", cmp.Or(r.To, "an unknown URL"), r.Status)
 }
 
 // ErrCreate is wrapped by the error of a client that could not create its table or collection.
@@ -112,6 +129,9 @@ func (e Endpoint) Match(ctx context.Context, err error) *Error {
 	}
 	if errors.Is(err, ErrUnsuitable) {
 		return &Error{Node: e.Node, Cause: redact.FromContext(ctx).Message(err.Error())}
+	}
+	if r, ok := errors.AsType[*Redirect](err); ok {
+		return &Error{Node: e.Node, Cause: r.Error(), Redirect: r}
 	}
 	if e.Busy(err) {
 		return nil

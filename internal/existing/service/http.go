@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -8,12 +9,14 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"strings"
 	"sync"
 	"sync/atomic"
 
 	"nines/bench"
 	"nines/internal/existing/httppool"
 	"nines/internal/existing/reconnect"
+	"nines/internal/existing/refusal"
 )
 
 // HTTP probes a service with a request.
@@ -22,7 +25,7 @@ type HTTP struct {
 	Method        string // "" means GET
 	Header        http.Header
 	Data          []byte // the request body
-	Status        int    // required status; 0 accepts any 2xx, and 3xx until the first 2xx response
+	Status        int    // required status; 0 accepts any 2xx, and 304
 	Body          string // required substring of the body
 	Authorization string // value of the Authorization header, if not empty
 	TLS           *tls.Config
@@ -31,11 +34,9 @@ type HTTP struct {
 }
 
 type httpState struct {
-	request  func() (*http.Request, error) // builds it once
-	client   atomic.Pointer[httppool.Pool]
-	limiter  reconnect.Limiter
-	direct   atomic.Bool              // the service has responded with success instead of a redirect
-	redirect atomic.Pointer[redirect] // the first redirect that counted as a success
+	request func() (*http.Request, error) // builds it once
+	client  atomic.Pointer[httppool.Pool]
+	limiter reconnect.Limiter
 }
 
 // Open validates the URL and creates the client. It sends no request.
@@ -82,51 +83,31 @@ func (h *HTTP) probe(ctx context.Context, client *httppool.Pool) error {
 	if err != nil {
 		return cause(err)
 	}
-	if err := h.checkStatus(r.StatusCode); err != nil {
-		return err
-	}
-	if r.StatusCode/100 == 3 && h.state.redirect.Load() == nil {
-		h.noteRedirect(r)
-	}
-	return verdict
+	return cmp.Or(h.checkStatus(r), verdict)
 }
 
-func (h *HTTP) checkStatus(code int) error {
-	switch class := code / 100; {
-	case code == h.Status:
+// checkStatus accepts a redirect only as the required status. It may come from a proxy in front of a service that is
+// down, or lead to a maintenance or login page. 304 (not modified) is no redirect.
+func (h *HTTP) checkStatus(r *http.Response) error {
+	switch code := r.StatusCode; {
+	case code == h.Status, h.Status == 0 && (code/100 == 2 || code == http.StatusNotModified):
 		return nil
 	case code == http.StatusTooManyRequests:
 		return errors.New("status 429 (too many requests): lower --rate")
-	case h.Status != 0, class != 2 && class != 3:
-		return fmt.Errorf("status %d", code)
-	case class == 2:
-		h.state.direct.Store(true)
-	case h.state.direct.Load(): // the new redirect typically leads to a maintenance or login page
-		return fmt.Errorf("status %d (a redirect, from a URL that did not redirect before)", code)
+	case code/100 == 3 && code != http.StatusNotModified:
+		return &refusal.Redirect{Status: code, To: targetOf(r)}
 	}
-	return nil
+	return fmt.Errorf("status %d", r.StatusCode)
 }
 
-// A redirect is the status and the target of a response.
-type redirect struct {
-	status int
-	to     string
-}
-
-func (h *HTTP) noteRedirect(r *http.Response) {
-	if to, err := r.Location(); err == nil { // 304 has no target, and is no redirect
-		to.User, to.RawQuery, to.Fragment = nil, "", "" // these may hold secrets
-		h.state.redirect.Store(&redirect{r.StatusCode, to.String()})
+// targetOf returns where a redirect leads, without the parts that usually hold secrets, or "" if it does not say.
+func targetOf(r *http.Response) string {
+	to, err := r.Location()
+	if err != nil {
+		return ""
 	}
-}
-
-// Redirect returns the status and the target of the redirect that is all that the probes check. The status
-// is 0 if the URL has responded without a redirect, or not at all.
-func (h *HTTP) Redirect() (status int, to string) {
-	if r := h.state.redirect.Load(); r != nil && !h.state.direct.Load() {
-		return r.status, r.to
-	}
-	return 0, ""
+	path, _, _ := strings.Cut(to.Path, ";") // as in /login;jsessionid=…
+	return (&url.URL{Scheme: to.Scheme, Host: to.Host, Path: path}).String()
 }
 
 // Close implements [Prober].

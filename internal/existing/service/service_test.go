@@ -61,6 +61,8 @@ func TestHTTP(t *testing.T) {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		case "/away":
 			http.Redirect(w, r, "/sick", http.StatusFound)
+		case "/unchanged":
+			w.WriteHeader(http.StatusNotModified)
 		case "/slow":
 			<-r.Context().Done()
 		default:
@@ -77,7 +79,9 @@ func TestHTTP(t *testing.T) {
 		{service.HTTP{URL: s.URL, Body: "sick"}, bench.Rejected},
 		{service.HTTP{URL: s.URL + "/sick"}, bench.Rejected},
 		{service.HTTP{URL: s.URL + "/sick", Status: 503}, bench.OK},
-		{service.HTTP{URL: s.URL + "/away"}, bench.OK}, // the redirect is not followed
+		{service.HTTP{URL: s.URL + "/away"}, bench.Rejected},
+		{service.HTTP{URL: s.URL + "/away?asked", Status: 302}, bench.OK}, // the redirect is not followed
+		{service.HTTP{URL: s.URL + "/unchanged"}, bench.OK},
 		{service.HTTP{URL: s.URL + "/slow"}, bench.Unknown},
 	} {
 		if err := c.h.Open(); err != nil {

@@ -125,6 +125,10 @@ func TestRedirectsThatAreNotFollowed(t *testing.T) {
 			t.Errorf("status %d: %v, want an unknown outcome", status, err)
 		}
 	}
+	_, do := open(t, storeConfig(), serve(t, func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/?madeup", http.StatusFound) }))
+	if _, err := do(bench.Op{Kind: bench.Read}); err == nil || strings.Contains(err.Error(), "madeup") {
+		t.Errorf("a loop: %v, want an error without the target", err)
+	}
 }
 
 func TestOutcomeOfAWrite(t *testing.T) {

@@ -20,7 +20,7 @@ type response struct {
 
 // String returns the status and the beginning of the body, on one line.
 func (r *response) String() string {
-	if len(r.body) == 0 {
+	if len(r.body) == 0 || r.status/100 == 3 && r.location != "" { // the body of a redirect repeats its target, with any secret in it
 		return fmt.Sprintf("status %d", r.status)
 	}
 	return fmt.Sprintf("status %d: %s", r.status, excerpt(string(r.body)))

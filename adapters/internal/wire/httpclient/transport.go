@@ -55,7 +55,7 @@ func (c *Client) send(ctx context.Context, to route, m *message, read bool) (*re
 			return r, nil
 		}
 		if target, err = c.redirect(target, r.location); err != nil {
-			r.body = []byte(err.Error())
+			r.body, r.location = []byte(err.Error()), ""
 			return r, nil
 		}
 	}
