@@ -35,6 +35,11 @@ type RequestLog struct {
 	Precision     time.Duration `json:"precision_ns,omitempty"`
 	StampsEnd     bool          `json:"stamps_end,omitempty"`     // a timestamp is the end of its request, not the start
 	OmitsFailures bool          `json:"omits_failures,omitempty"` // requests without a response are missing
+	// OwnZero means that the times count from the start of the test, so the time before the first row is part of it.
+	OwnZero bool `json:"own_zero,omitempty"`
+	// EndsEarly means that the log shows a reason to end before its test did, such as a cut in the file. The time after
+	// its last row is then unobserved, even if it omits failures.
+	EndsEarly bool `json:"ends_early,omitempty"`
 	// Missing is the number of requests that may have failed, and have no sample: invalid lines, and
 	// requests that may have been waiting when the log ended.
 	Missing int `json:"missing,omitempty"`
@@ -47,6 +52,10 @@ type RequestLog struct {
 	// DefaultPeriod means that the user named no measured period, so that it ends where the log does.
 	DefaultPeriod bool `json:"default_period,omitempty"`
 }
+
+// EndUnknown reports whether the test may have gone on for any time after the measured period. If failures have no rows,
+// a service that died for good leaves the same log as a shorter test.
+func (l *RequestLog) EndUnknown() bool { return l.DefaultPeriod && (l.OmitsFailures || l.EndsEarly) }
 
 // OmitsFailures reports whether the history is a request log from which failed requests are missing.
 func (f *Facts) OmitsFailures() bool {

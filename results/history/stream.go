@@ -98,8 +98,8 @@ func (b *builder) buildLog(log *requestlog.Log) (*Stream, error) {
 	if log.DefaultDeadline {
 		b.note("no latency SLO was named: goodput, availability and SLO outages use the default of %v, which --deadline replaces", DefaultDeadline)
 	}
-	if log.DefaultPeriod && log.OmitsFailures {
-		b.note("an outage at the end of the test leaves no rows, so it cannot be seen: pass the length of the test with %s", b.endFlag())
+	if log.EndUnknown() {
+		b.note("the log does not show when the test ended, so it may lack an outage at the end: pass the length of the test with %s", b.endFlag())
 	}
 	s := &Stream{log: log}
 	first, last, responded := bench.Never, -bench.Never, -bench.Never
@@ -121,7 +121,13 @@ func (b *builder) buildLog(log *requestlog.Log) (*Stream, error) {
 		b.clock.Unit = bench.Dates
 	}
 	b.faults, b.nodes.list, b.noNodes = slices.Clone(b.opts.Faults), []string{"all"}, true
-	if err := b.setWindow(first-log.Lead, max(last, log.Until)); err != nil {
+	if first -= log.Lead; log.OwnZero {
+		if first >= maxInitialIdle && b.opts.From == "" {
+			b.note("the test is taken to start at the log's time zero, %v before its first row: to leave out that time, pass --from %[1]v", first.Truncate(time.Millisecond))
+		}
+		first = 0
+	}
+	if err := b.setWindow(first, max(last, log.Until)); err != nil {
 		return nil, err
 	}
 	s.base, s.Facts = b.clock.Base, b.baseFacts()

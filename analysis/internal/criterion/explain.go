@@ -53,6 +53,7 @@ const (
 	omittedLoad     = "fewer requests were sent while the service stalled (coordinated omission)"
 	failedRequests  = "failed requests count as never answered (the latency_ metrics cover only successful requests)"
 	unobservedEnd   = "the end was not observed, and may hide an outage that never ended"
+	unknownEnd      = "the log does not show when the test ended, and may lack an outage at the end: pass the length of the test with --period or --to"
 )
 
 // whyUnbounded names the first sample that is in doubt by more than its measurement error, and says why.
@@ -77,6 +78,8 @@ func (s *sample) whyUnbounded(t *Term) string {
 		return id.Short() + " is infinite, because " + failedRequests
 	case s.Doubt == metric.NoRecovery && math.IsInf(s.Upper, 1) && !s.Censored:
 		return unobservedEnd
+	case s.Doubt == metric.UnknownEnd && math.IsInf(s.Upper, 1) && !s.Censored:
+		return unknownEnd
 	case !s.Censored:
 		return ""
 	case s.whole != nil && !s.whole.Complete():
@@ -138,6 +141,8 @@ func becauseOf(samples []sample) string {
 		return ", because the file lacks some requests of the measured period"
 	case metric.NoRecovery:
 		return ", because " + unobservedEnd
+	case metric.UnknownEnd:
+		return ", because " + unknownEnd
 	case metric.Unfinished:
 		return ", because nines skipped or canceled requests that may have failed; it needs a lower rate or a shorter timeout"
 	case metric.SeveralFaults:

@@ -68,6 +68,7 @@ func (t *trial) observe(all []record.Request, member func(*record.Request) bool,
 	}}
 	if log := t.Facts.Elsewhere.Log; log != nil {
 		traffic.Precision, traffic.OmitsFailures = log.Precision, log.OmitsFailures
+		traffic.OwnZero, traffic.EndsEarly = log.OwnZero, log.EndsEarly
 	} else {
 		traffic.Faults = t.faultPeriods()
 	}

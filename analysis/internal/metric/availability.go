@@ -55,6 +55,7 @@ func (x Sample) AsAvailability(s *analysis.Summary) Sample {
 		Base:     period,
 		AtMost:   x.Censored,
 		Unprobed: x.Unprobed,
+		Doubt:    x.Doubt,
 	}
 }
 

@@ -34,10 +34,12 @@ func missingIn(impacts []flaws.Impact, group flaws.MetricGroup) flaws.Impact {
 // overMissing returns a copy of the metric whose bounds allow for missing requests.
 func (m Metric) overMissing() Metric {
 	if read := m.Trial; read != nil {
-		m.Trial = func(s *analysis.Summary) Sample { return m.withMissing(read(s), s, nil) }
+		m.Trial = func(s *analysis.Summary) Sample { return m.withUnknownEnd(m.withMissing(read(s), s, nil), s, nil) }
 	}
 	if read := m.Episode; read != nil {
-		m.Episode = func(e *Episode) Sample { return m.withMissing(read(e), e.Trial, e.Episode) }
+		m.Episode = func(e *Episode) Sample {
+			return m.withUnknownEnd(m.withMissing(read(e), e.Trial, e.Episode), e.Trial, e.Episode)
+		}
 	}
 	return m
 }
@@ -88,6 +90,32 @@ func (m Metric) withMissing(x Sample, s *analysis.Summary, episode *analysis.Epi
 		return x.allowingFor(x.Lower, x.Upper+share*max(0, 1-x.Upper))
 	}
 	return x
+}
+
+// UnknownEnd is the [Sample].Doubt of a value whose bounds allow for the test to have gone on after its log.
+const UnknownEnd = "unknown end"
+
+// withUnknownEnd allows for an outage of any length after a log. What the log does show can still breach a threshold.
+func (m Metric) withUnknownEnd(x Sample, s *analysis.Summary, episode *analysis.Episode) Sample {
+	affects := func(i flaws.Impact) bool { return i.Metrics == m.Group && slices.Contains(i.Checks, validity.GateEnd) }
+	if !x.Present() || !slices.ContainsFunc(m.impactsIn(s, episode), affects) {
+		return x
+	}
+	switch {
+	case m.Better == results.More && m.Unit != Count: // a count can only grow
+		x.Lower = min(x.Lower, 0)
+	case m.Unit == Ratio:
+		x.Upper = max(x.Upper, 1)
+	default:
+		x.Upper = math.Inf(1)
+	}
+	x.Doubt = UnknownEnd
+	return x
+}
+
+// likeDowntime returns a sample of the probes that no noise affects, but that an unknown end raises as it does downtime.
+func likeDowntime(s *analysis.Summary, x Sample) Sample {
+	return Metric{Group: flaws.Downtime}.withUnknownEnd(ifProbed(s, x), s, nil)
 }
 
 // possibleDivisions returns how many more outages there could be within these, each long enough to count.

@@ -80,7 +80,7 @@ func (t *Load) FindEnds(spacing time.Duration) {
 	}
 	// If a log omits failures, a time without rows is an outage. A default period covers only the tool's activity.
 	add(outage.Outage{To: inPeriod.From}, outage.Outage{To: all.From}, log.OmitsFailures)
-	add(outage.Outage{From: inPeriod.To, To: t.End}, outage.Outage{From: all.To, To: t.End}, log.OmitsFailures || log.DefaultPeriod)
+	add(outage.Outage{From: inPeriod.To, To: t.End}, outage.Outage{From: all.To, To: t.End}, log.OmitsFailures && !log.EndsEarly || log.DefaultPeriod)
 	if sent := t.LastDue().Truncate(TimelineBin) + TimelineBin; sent < min(t.End, inPeriod.To) {
 		t.ends.drain = t.End - sent
 	}

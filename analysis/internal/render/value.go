@@ -204,6 +204,8 @@ func (f *formatter) estimate(v view.Value, signed bool) string {
 		return absences[v.Missing]
 	case failed(v, signed):
 		return "failed"
+	case math.IsInf(v.Under(), 1):
+		return "≥ 0" + suffix
 	case v.Under() > 0:
 		return "under " + humanize.Digits(humanize.RoundUp(v.Under()/divisor, 3)) + suffix
 	}

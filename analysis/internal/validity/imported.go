@@ -2,6 +2,7 @@ package validity
 
 import (
 	"fmt"
+	"slices"
 
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/flaws"
@@ -41,8 +42,8 @@ func (t *trial) checkImported(c *checklist, late *lateness) {
 			c.add(t.observation(s), always(flaws.OutageGroups()...))
 		}
 	}
-	if t.Facts.OmitsFailures() {
-		c.add(endOfLog(t.Facts.Elsewhere.Log), always(flaws.OutageGroups()...))
+	if log := t.Facts.Elsewhere.Log; log != nil && (log.OmitsFailures || log.EndsEarly) {
+		t.checkEnd(c, log)
 	}
 	t.checkMissing(c)
 	if t.Kind().HasTimes() {
@@ -61,13 +62,30 @@ func (t *trial) checkImported(c *checklist, late *lateness) {
 	c.add(correct(s), nil)
 }
 
-// endOfLog warns if a log that omits failed requests is taken to cover the whole test.
-func endOfLog(log *results.RequestLog) Gate {
+// GateEnd is the check that the test of a request log ended with the measured period. The metrics that it affects have
+// no bound on their worse side.
+const GateEnd = "end of the log"
+
+// checkEnd warns if the test may have gone on after a log that cannot prove its end.
+func (t *trial) checkEnd(c *checklist, log *results.RequestLog) {
 	saw := "The length of the test was given."
-	if log.DefaultPeriod {
-		saw = "The log omits requests without a response, so an outage at the end of the test cannot be seen without --period."
+	if log.EndUnknown() {
+		saw = "The log does not show when the test ended, so it may lack an outage at the end."
 	}
-	return warning("end of the log", !log.DefaultPeriod, saw, "Pass the length of the test with --period.")
+	ofRequests := []flaws.MetricGroup{flaws.Errors}
+	if log.EndsEarly { // otherwise every request that has a latency has a row
+		ofRequests = append(ofRequests, flaws.LatencyGroups()...)
+	}
+	c.add(warning(GateEnd, !log.EndUnknown(), saw, "Pass the length of the test with --period or --to."), func(p *metricPeriod) []flaws.Impact {
+		if p.to < t.LoadEnd() {
+			return nil
+		}
+		groups := slices.Concat(flaws.OutageGroups(), []flaws.MetricGroup{flaws.SLO, flaws.Throughput, flaws.Recovery})
+		if t.periodOfRequests(p).To >= t.LoadEnd() {
+			groups = append(groups, ofRequests...)
+		}
+		return flaws.Unbounded(groups...)
+	})
 }
 
 // observation warns if the requests paused, because an outage in a pause is not seen.

@@ -17,7 +17,7 @@ type Command struct {
 	Deadline time.Duration `placeholder:"TIME" group:"Metrics:" help:"Latency SLO, from the scheduled send time. Default: 100ms, or the trial's."`
 	Bin      time.Duration `placeholder:"TIME" group:"Metrics:" help:"Width of a time bucket for interval availability. Default: 100ms, or the trial's."`
 	Cutoff   time.Duration `placeholder:"TIME" group:"Metrics:" help:"Idle time after which a user counts as inactive. Default: the 99th percentile of the time between a user's operations."`
-	Period   time.Duration `placeholder:"TIME" group:"Metrics:" help:"Length of the measured period. Default: until the last response, rounded up to 100ms. Logs of hey, oha and pgbench need it to show an outage at the end."`
+	Period   time.Duration `placeholder:"TIME" group:"Metrics:" help:"Length of the measured period. Default: until the last response, rounded up to 100ms. Thresholds need it for a log that does not show when its test ended, such as one of hey, oha or pgbench."`
 	From     string        `placeholder:"TIME" group:"Metrics:" help:"Start of the measured period, to leave out a warm-up: a time since the start of the file, such as 30s, or a timestamp with a time zone."`
 	To       string        `placeholder:"TIME" group:"Metrics:" help:"End of the measured period, in the same form as --from. It replaces --period."`
 	Columns  string        `type:"list" placeholder:"MAPPING" group:"History:" help:"Read a CSV file with one row per request, given ROLE=COLUMN pairs: two of start, end and latency (with :s, :ms, :us or :ns), and status, ok or error. Optional: due (the intended start), method, user, label."`

@@ -16,6 +16,8 @@ type Traffic struct {
 	Precision time.Duration
 	// OmitsFailures means that failed requests are missing, so that every long gap is an outage.
 	OmitsFailures bool
+	// OwnZero means that the load began with Head, and EndsEarly that the requests of Tail are missing whatever their result.
+	OwnZero, EndsEarly bool
 	// Head is the time from the start of the measured period until the first request, and Tail is the time from
 	// the last response until its end.
 	Head, Tail Outage
@@ -72,7 +74,7 @@ func (t Traffic) Observe() (o Observations, ok bool) {
 	blind := BlindSpots{Stalls: t.Idle}
 	m := NewMeter(rule, &blind)
 	end := t.end(last.Sent)
-	o.Gaps = m.Replay(t.withPauses(spacing, &blind), end)
+	o.Gaps = m.Replay(t.withPauses(rule, &blind), end)
 	o.Gaps = append(o.Gaps, drainOf(t.Requests, rule, end).gaps(m.Floor())...)
 	o.Unobserved = blind.Unobserved
 	o.Resolution = spacing
@@ -80,7 +82,7 @@ func (t Traffic) Observe() (o Observations, ok bool) {
 	o.Floor = m.Floor()
 	if t.Tail.Length() > MaxIdleAtEnd(spacing, t.Precision) {
 		tail := Gap{Outage: t.Tail, Upper: t.Tail.Length() + spacing, span: t.Tail}
-		if t.OmitsFailures {
+		if t.OmitsFailures && !t.EndsEarly {
 			tail.Lower = max(0, tail.Length()-spacing)
 			tail.Censored = true
 		} else {
@@ -121,9 +123,14 @@ func (s *sendPauses) spacing() time.Duration {
 
 // withPauses returns the requests, and adds their pauses to blind. If the log omits failures, a failed request
 // fills each pause instead.
-func (t Traffic) withPauses(spacing time.Duration, blind *BlindSpots) iter.Seq[Probe] {
+func (t Traffic) withPauses(rule Rule, blind *BlindSpots) iter.Seq[Probe] {
+	spacing := rule.Period
+	maxHead := MaxIdleAtEnd(spacing, t.Precision)
+	if t.OwnZero && t.OmitsFailures { // the start is exact, so the head is a pause like any other
+		maxHead = min(maxHead, rule.Shortest())
+	}
 	return func(yield func(Probe) bool) {
-		if t.Head.Length() > MaxIdleAtEnd(spacing, t.Precision) {
+		if t.Head.Length() > maxHead {
 			first := Probe{Sent: t.Head.From, Done: t.Head.To, Outcome: Failed}
 			if !t.OmitsFailures {
 				first = Probe{Sent: t.Head.From, Done: t.Head.From, Outcome: Unsent}

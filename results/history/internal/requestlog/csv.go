@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -164,8 +165,11 @@ func (m mapping) read(l *Log, in *bufio.Reader) error {
 	if m.has(roleMessage) {
 		jmeter.finish()
 	}
-	if m.has(roleStatus) && l.successes == 0 {
-		l.note("no request has an HTTP status from 200 to 399: if another value means success, pass --columns with ok=%s:VALUE", shellword.Quote(m[roleStatus].name))
+	if r.redirected > 0 {
+		accepting := regexp.MustCompile(`\bstatus=[^,:]*(:3..)?`).ReplaceAllLiteralString(l.format.columnsFlag, "status="+m[roleStatus].name+":"+anyRedirect)
+		l.note("redirects count as failures, because they do not show that the service works: to accept them, pass --columns %s", shellword.Quote(accepting))
+	} else if m.has(roleStatus) && l.successes == 0 {
+		l.note("no request has an HTTP status from 200 to 299: if another value means success, pass --columns with ok=%s:VALUE", shellword.Quote(m[roleStatus].name))
 	}
 	return err
 }
@@ -184,6 +188,7 @@ type mappedReader struct {
 	at [numRoles]int // the index of each role's column, or -1
 	// measurement is what the name of the current row says, in a log without a column for the result.
 	measurement measurement
+	redirected  int // the rows that failed because they are redirects
 }
 
 // locate finds the columns, and reports whether they are given by number.
@@ -274,7 +279,7 @@ func (r *mappedReader) name() []byte {
 
 // succeeded reports whether all columns that give a result say that the request succeeded.
 func (r *mappedReader) succeeded() bool {
-	ok := (!r.has(roleStatus) || isSuccessStatus(r.get(roleStatus))) && isEmpty(r.get(roleError))
+	ok := r.statusSucceeded() && isEmpty(r.get(roleError))
 	if !r.has(roleOK) {
 		return ok
 	}
@@ -294,6 +299,16 @@ func (r *mappedReader) succeeded() bool {
 		}
 		return ok && success
 	}
+}
+
+// statusSucceeded reports whether the row has no column for the HTTP status, or one that is a success.
+func (r *mappedReader) statusSucceeded() bool {
+	status := r.get(roleStatus)
+	ok := !r.has(roleStatus) || isSuccessStatus(status, r.mapping[roleStatus].success)
+	if !ok && isSuccessStatus(status, anyRedirect) {
+		r.redirected++
+	}
+	return ok
 }
 
 // isEmpty reports whether a cell has no value, in any usual spelling.

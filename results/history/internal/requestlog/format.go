@@ -18,8 +18,13 @@ type Format struct {
 	notes      []string
 	finerTimes string  // how to get finer timestamps than seconds, as the end of a note
 	columns    mapping // of a CSV file with one row per request
+	// columnsFlag is the value of --columns that reads the file in the same way, if nines judges its HTTP statuses.
+	columnsFlag string
+	mostRows    int // if not 0, the tool discards the results after so many
 	// exitsOnFailure means that a test which outlasts an outage is a series of runs, with the outage between two of them.
 	exitsOnFailure bool
+	// ignoresFailures means that the tool has no setting that ends a test at a failure.
+	ignoresFailures bool
 }
 
 const (
@@ -74,7 +79,9 @@ func Detect(head []byte) (*Format, error) {
 	case header("timestamp", "elapsed", "label", "success"):
 		return jmeterTable(jmeterMapping()), nil
 	case header("response-time", "status-code", "offset"):
-		return hey(), nil
+		f := withoutFailures("hey-csv", "start=offset:s,latency=response-time:s,status=status-code")
+		f.mostRows = 1_000_000
+		return f, nil
 	case header("request-start", "request-duration", "status"):
 		return withoutFailures("oha-csv", "start=request-start:s,latency=request-duration:s,status=status"), nil
 	case contains(`(?m)^"?[\w-]+` + ycsbTitle):
@@ -116,11 +123,14 @@ func Mapped(columns string, head []byte) (*Format, error) {
 	if known != nil && known.Name == jmeterCSV {
 		m.addJMeterColumns(head)
 	}
-	f := &Format{Name: mappedCSV, read: m.read}
+	f := &Format{Name: mappedCSV, read: m.read, columnsFlag: columns}
 	if !m.has(roleDue) {
 		f.notes = []string{"the log does not say whether the load was an open loop: " + closedLoopEffect + "; if it has intended start times, add due=COLUMN to --columns"}
 	}
 	f.facts.StampsEnd = !m.has(roleStart)
+	if known != nil {
+		f.facts.OwnZero, f.ignoresFailures, f.mostRows = known.facts.OwnZero, known.ignoresFailures, known.mostRows
+	}
 	switch {
 	case !m.hasResult():
 		f.facts.OmitsFailures = true
@@ -147,7 +157,7 @@ func k6(name string, read func(*Log, *bufio.Reader) error) *Format {
 }
 
 func vegeta(name string, read func(*Log, *bufio.Reader) error) *Format {
-	return &Format{Name: name, read: read, notes: []string{
+	return &Format{Name: name, read: read, ignoresFailures: true, notes: []string{
 		"vegeta does not log when a request was scheduled: latency omits any wait for a worker under -max-workers",
 	}}
 }
@@ -169,20 +179,11 @@ func jmeterTable(m mapping) *Format {
 	return jmeter(jmeterCSV, m.withDefaultUnit(time.Millisecond).read).withColumns(m)
 }
 
+// withoutFailures returns the format of hey or oha. Both count the time from their start, and log only responses.
 func withoutFailures(name, columns string) *Format {
 	m := mustMap(columns)
-	return &Format{Name: name, read: m.read, columns: m, facts: results.RequestLog{OmitsFailures: true}, notes: []string{closedLoop, omittedFailures}}
-}
-
-func hey() *Format {
-	const mostRows = 1_000_000 // hey discards further results
-	f := withoutFailures("hey-csv", "start=offset:s,latency=response-time:s,status=status-code")
-	f.read = func(l *Log, in *bufio.Reader) error {
-		err := f.columns.read(l, in)
-		if l.valid == mostRows {
-			l.note("hey logs only its first million responses, so the rest of the test is missing: lower its rate with -q, or shorten the test")
-		}
-		return err
+	return &Format{
+		Name: name, read: m.read, columns: m, columnsFlag: columns,
+		facts: results.RequestLog{OmitsFailures: true, OwnZero: true}, notes: []string{closedLoop, omittedFailures},
 	}
-	return f
 }

@@ -26,7 +26,7 @@ func (l *Log) readGatling(in *bufio.Reader) error {
 	)
 	endRun := func() {
 		if users > 0 { // the run ended while users were waiting, and their requests have no rows
-			l.ends, cutShort = append(l.ends, lastUser), cutShort+users
+			l.ends, l.cuts, cutShort = append(l.ends, lastUser), append(l.cuts, l.rows), cutShort+users
 		}
 		users, lastUser = 0, 0
 	}

@@ -17,6 +17,7 @@ func (l *Log) readJMeterXML(in *bufio.Reader) error {
 	source := &lenientXML{in: in, line: 1, forbidden: regexp.MustCompile(`^(?i)#(x1?[0-9a-f]|xfff[ef]|[12]?[0-9]|3[01]);`)}
 	decoder, j := xml.NewDecoder(source), l.newJMeterSamples()
 	var open []*jmeterSample
+	closed := false // JMeter ends the document when the test ends
 	for !l.book.Enough(source.line) {
 		token, err := decoder.RawToken()
 		switch {
@@ -25,6 +26,8 @@ func (l *Log) readJMeterXML(in *bufio.Reader) error {
 		case err != nil && source.err != nil:
 			if !errors.Is(err, io.EOF) {
 				l.noteTruncated(source.line)
+			} else if !closed {
+				l.cutOff("the file lacks </testResults>, so the end of the test is missing")
 			}
 			j.finish()
 			return nil
@@ -34,7 +37,7 @@ func (l *Log) readJMeterXML(in *bufio.Reader) error {
 		}
 		switch e := token.(type) {
 		case xml.EndElement:
-			if isSample(e.Name) && len(open) > 0 {
+			if closed = e.Name.Local == "testResults"; isSample(e.Name) && len(open) > 0 {
 				open = open[:len(open)-1]
 			}
 		case xml.StartElement:

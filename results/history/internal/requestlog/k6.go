@@ -156,7 +156,7 @@ func (k *k6Requests) begin(line int, p k6Point, s *k6Scenario) {
 		k.book.Add(line, 0, "", "the request has no result: keep expected_response or status in k6's systemTags")
 		return
 	}
-	ok := strings.EqualFold(p.Expected, "true") || p.Expected == "" && isSuccessStatus([]byte(p.Status))
+	ok := strings.EqualFold(p.Expected, "true") || p.Expected == "" && isSuccessStatus([]byte(p.Status), anyRedirect) // as k6 expects by default
 	k.pending = k6Request{
 		stamp: p.stamp, latency: p.value, outcome: outcomeOf(ok), method: p.Method,
 		label: k.labels.of([]byte(p.Method), []byte(cmp.Or(p.Name, p.URL))),

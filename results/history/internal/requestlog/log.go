@@ -72,6 +72,7 @@ type Log struct {
 	selected  period
 	ends      []time.Duration // the candidates for Until, from all runs
 	edges     skippedEdges
+	cuts      []int // the number of stored rows at each point after which a run has lost its rows
 
 	omitted            [numReasons]int
 	removed, redirects bitset
@@ -118,20 +119,28 @@ func (l *Log) Read(file File) error {
 	l.book.File = file.Path
 	l.timeline.split()
 	defer func() { l.edges.endFile(l.book.Skipped()) }()
-	return file.Format.read(l, bufio.NewReaderSize(cutOffReader{l, file.In}, file.In.Size()))
+	before := l.valid
+	in := &cutOffReader{in: file.In}
+	err := file.Format.read(l, bufio.NewReaderSize(in, file.In.Size()))
+	if in.cut {
+		l.cutOff("the file is cut off, so the end of the test is missing")
+	}
+	if most := file.Format.mostRows; most > 0 && l.valid-before == most {
+		l.cutOff("the tool logs only its first %d responses, so the rest of the test is missing: lower its rate, or shorten the test", most)
+	}
+	return err
 }
 
 // A cutOffReader reads as much as there is of a file whose writer was killed within a compressed block or a character.
 type cutOffReader struct {
-	log *Log
 	in  io.Reader
+	cut bool
 }
 
-func (r cutOffReader) Read(b []byte) (int, error) {
+func (r *cutOffReader) Read(b []byte) (int, error) {
 	n, err := r.in.Read(b)
 	if errors.Is(err, io.ErrUnexpectedEOF) {
-		r.log.note("the file is cut off, so the end of the test is missing")
-		err = io.EOF
+		r.cut, err = true, io.EOF
 	}
 	return n, err
 }
@@ -167,7 +176,10 @@ func (l *Log) Finish() error {
 		l.note("the timestamps are whole seconds, so outages are known only to a second, and the charts spread the requests evenly over each second%s", l.format.finerTimes)
 	}
 	l.coverSkippedEdges(runs)
-	return l.selectRun(runs, l.selection)
+	if err := l.selectRun(runs, l.selection); err != nil {
+		return err
+	}
+	return l.checkStop()
 }
 
 // Close removes the temporary file.
@@ -179,8 +191,14 @@ func (l *Log) note(format string, args ...any) {
 	}
 }
 
+// cutOff records that the current run may have gone on after the rows that have been read, and notes why.
+func (l *Log) cutOff(format string, args ...any) {
+	l.cuts = append(l.cuts, l.rows)
+	l.note(format, args...)
+}
+
 func (l *Log) noteTruncated(line int) {
-	l.note("ignored the last line (line %d), which is incomplete", line)
+	l.cutOff("ignored the last line (line %d), which is incomplete", line)
 }
 
 // user returns the ID of a user, or 0 if it has no name.
@@ -322,9 +340,4 @@ func outcomeOf(ok bool) bench.Outcome {
 		return bench.OK
 	}
 	return bench.Unknown
-}
-
-// isSuccessStatus reports whether a text is an HTTP status from 200 to 399.
-func isSuccessStatus(status []byte) bool {
-	return len(status) >= 3 && (status[0] == '2' || status[0] == '3') && table.Digits(status[:3]) && !table.Digits(status[3:min(4, len(status))])
 }

@@ -41,7 +41,7 @@ type mapping [numRoles]column
 type column struct {
 	name     string        // normalized, or a number from 1; empty if no column has the role
 	unit     time.Duration // 0 if it must be inferred from the cells
-	success  string        // for roleOK, the value that means success; empty for true or the like
+	success  string        // for roleOK, the value that means success, or empty for true; for roleStatus, the accepted redirect
 	optional bool
 	// unitDoubtful means that unit is only a format's default, which the magnitude of a Unix time overrides.
 	unitDoubtful bool
@@ -49,7 +49,7 @@ type column struct {
 
 const mappingExample = "start=time,latency=took:ms,status=code"
 
-// parseMapping parses a list of ROLE=COLUMN, in which a time can end in :UNIT, and ok in :VALUE.
+// parseMapping parses a list of ROLE=COLUMN, in which a time can end in :UNIT, ok in :VALUE, and status in :3xx.
 func parseMapping(text string) (m mapping, err error) {
 	for item := range strings.SplitSeq(text, ",") {
 		name, value, _ := strings.Cut(item, "=")
@@ -86,7 +86,7 @@ func parseColumn(role int, text string) (c column) {
 	name, suffix, _ := strings.CutLast(text, ":")
 	suffix = strings.TrimSpace(suffix)
 	switch {
-	case role == roleOK:
+	case role == roleOK, role == roleStatus && (suffix == anyRedirect || len(suffix) == 3 && suffix[0] == '3'):
 		c.success = suffix
 	case role <= roleLatency && table.Unit(suffix) != 0:
 		c.unit = table.Unit(suffix)

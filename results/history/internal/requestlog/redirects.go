@@ -1,10 +1,26 @@
 package requestlog
 
 import (
+	"bytes"
 	"slices"
 	"sort"
+	"strings"
 	"time"
+
+	"nines/internal/base/table"
 )
+
+// anyRedirect stands for all statuses from 300 to 399.
+const anyRedirect = "3xx"
+
+// isSuccessStatus reports whether a text is an HTTP status from 200 to 299, 304 (not modified) or an accepted redirect,
+// such as 302 or [anyRedirect]. Any other redirect says nothing about the service behind it.
+func isSuccessStatus(status []byte, accepted string) bool {
+	if len(status) < 3 || !table.Digits(status[:3]) || table.Digits(status[3:min(4, len(status))]) {
+		return false
+	}
+	return status[0] == '2' || string(status[:3]) == "304" || accepted != "" && bytes.HasPrefix(status, []byte(strings.TrimRight(accepted, "x")))
+}
 
 // k6 and Gatling log each hop of a redirect as a request of its own, without an ID that connects them. The
 // success of a hop would hide the failure of the page that it leads to. A hop is recognized by its timing:

@@ -179,10 +179,22 @@ func (l *Log) selectRun(runs []period, s Selection) error {
 		l.note("%s; they are analyzed together, and --run selects one", list)
 	}
 	l.selected = all
+	l.OwnZero = l.startsAtZero(all, runs)
+	l.EndsEarly = slices.ContainsFunc(l.cuts, func(rows int) bool { return all.from < rows && rows <= all.to })
 	for _, end := range l.ends {
 		if !slices.ContainsFunc(runs, func(p period) bool { return all.last < p.first && p.first <= end }) && end-all.last < strayDistance {
 			l.Until = max(l.Until, end)
 		}
 	}
 	return nil
+}
+
+// startsAtZero reports whether the test of the selected run began at the log's time zero. That is so if the format says it.
+// Other times may be from any clock, such as a machine's uptime. They count from the start of the test unless the wait
+// for the first row would separate two runs, and is longer than the run too.
+func (l *Log) startsAtZero(selected period, runs []period) bool {
+	if selected.isUnix() || slices.ContainsFunc(runs, func(p period) bool { return p.part == selected.part && p.first < selected.first }) {
+		return false
+	}
+	return l.OwnZero || selected.first <= max(runPause, selected.last-selected.first)
 }

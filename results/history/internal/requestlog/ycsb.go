@@ -30,7 +30,7 @@ func ycsb() *Format {
 
 func goYCSB() *Format {
 	read := func(l *Log, in *bufio.Reader) error { return l.readYCSB(in, time.Microsecond) }
-	return &Format{Name: "go-ycsb-csv", read: read, notes: []string{closedLoop}}
+	return &Format{Name: "go-ycsb-csv", read: read, ignoresFailures: true, notes: []string{closedLoop}}
 }
 
 // A measurement is what the name of a row says.
@@ -101,6 +101,8 @@ func (l *Log) readYCSB(in *bufio.Reader, unit time.Duration) error {
 			y.name = ""
 		case y.isRow(text):
 			return y.readRow(line, unterminated)
+		case unterminated:
+			l.noteTruncated(line)
 		default:
 			l.note("ignored the lines that are not measurements, such as the tool's messages and summary")
 		}
