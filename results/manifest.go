@@ -30,6 +30,9 @@ type Manifest struct {
 	Search   *Search    `json:"search,omitempty"` // set for a saturation search, whose trials are added as it runs
 	Trials   []Entry    `json:"trials"`
 
+	// ThresholdFlags is absent in older files: see [Run.ThresholdFlags].
+	ThresholdFlags *ThresholdFlags `json:"threshold_flags,omitempty"`
+
 	Resumed []time.Time `json:"resumed,omitempty"` // when the run was resumed after an interruption
 	Kernels []Kernel    `json:"kernels,omitempty"` // kernel changes found when resuming
 	// OtherBuilds has the times at which a binary resumed the run that is not known to be the same version.

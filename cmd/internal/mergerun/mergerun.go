@@ -45,7 +45,7 @@ func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	defer out.Close()
 	var merged []*results.Run
 	for i, run := range runs {
-		written, err := run.write(ctx, filepath.Join(out.Dir, subdirs[i]))
+		written, err := run.write(ctx, filepath.Join(out.Dir, subdirs[i]), r.Checks.Flags(i))
 		if err != nil {
 			return err
 		}
@@ -83,17 +83,13 @@ func prepare(r sliceset.Request, subdirs []string) (runs []*slicedRun, err error
 			return nil, err
 		}
 		plan := thresholdreport.PlanOf(run.scenario)
+		for _, s := range run.slices {
+			plan.Begun = append(plan.Begun, s.run)
+		}
 		if r.Kind == sliceset.Series {
 			plan.Name = subdir
 		}
 		runs, plans = append(runs, run), append(plans, plan)
-	}
-	var dirs []string
-	for _, in := range r.Inputs {
-		dirs = append(dirs, in.Dir)
-	}
-	if err := r.Checks.AdoptDeferred(dirs...); err != nil {
-		return nil, err
 	}
 	return runs, r.Checks.Prepare(plans...)
 }

@@ -29,6 +29,7 @@ type slicedRun struct {
 type slice struct {
 	sliceset.Input
 	subdir   string
+	run      *results.Run
 	manifest results.Manifest
 	lacks    bool // some of its trials are not complete
 }
@@ -52,7 +53,7 @@ func read(set *sliceset.Set, subdir string, outside assembly.Outside) (*slicedRu
 		if err != nil {
 			return nil, exit.BadInput(err)
 		}
-		s := &slice{Input: in, subdir: subdir, manifest: run.Manifest()}
+		s := &slice{Input: in, subdir: subdir, run: run, manifest: run.Manifest()}
 		if s.manifest.Slice != in.Slice {
 			return nil, exit.BadInput(fmt.Errorf("%s does not belong to slice %s", run.Dir(), in.Slice))
 		}

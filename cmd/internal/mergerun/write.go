@@ -19,7 +19,7 @@ import (
 
 // write copies the complete trials to dir and writes the manifest, in place of those of an earlier merge. It writes no
 // report. dir must be that of [sliceset.Set.OpenOut], or below it.
-func (r *slicedRun) write(ctx context.Context, dir string) (*results.Run, error) {
+func (r *slicedRun) write(ctx context.Context, dir string, flags *results.ThresholdFlags) (*results.Run, error) {
 	if err := r.set.CheckOutside(dir); err != nil { // it may be a symbolic link
 		return nil, exit.BadInput(err)
 	}
@@ -37,7 +37,7 @@ func (r *slicedRun) write(ctx context.Context, dir string) (*results.Run, error)
 			return nil, exit.BadInput(err)
 		}
 	}
-	if err := results.WriteJSON(filepath.Join(dir, results.ManifestFile), r.manifest()); err != nil {
+	if err := results.WriteJSON(filepath.Join(dir, results.ManifestFile), r.manifest(flags)); err != nil {
 		return nil, err
 	}
 	return results.Open(dir)
@@ -71,8 +71,9 @@ func (t *trial) copyTo(dir string) error {
 }
 
 // manifest returns that of the whole run. It has an end only if every slice is complete.
-func (r *slicedRun) manifest() *results.Manifest {
+func (r *slicedRun) manifest(flags *results.ThresholdFlags) *results.Manifest {
 	m := r.slices[0].manifest
+	m.ThresholdFlags = flags
 	m.Slice, m.Workdir, m.Command = slicing.Slice{}, "", slicing.Slice{}.Command(m.Command)
 	m.Trials, m.Resumed, m.Kernels, m.OtherBuilds, m.ResumedOn = nil, nil, nil, nil, nil
 	if at := slices.IndexFunc(r.trials, func(t trial) bool { return t.from != nil }); at >= 0 {

@@ -24,12 +24,12 @@ import (
 // CreatePlanned creates the results directory of a run, with every trial listed as planned. command is
 // the command line that repeats the run.
 func CreatePlanned(dir string, s *scenario.Scenario, command []string, target *kubetarget.Target) (run *results.Run, undo func() bool, err error) {
-	return Share{}.Create(dir, s, command, target)
+	return Share{}.Create(dir, s, command, nil, target)
 }
 
-// Create is [CreatePlanned] for the trials of the share.
-func (share Share) Create(dir string, s *scenario.Scenario, command []string, target *kubetarget.Target) (run *results.Run, undo func() bool, err error) {
-	m := results.Manifest{Command: command, Slice: share.Slice, Trials: []results.Entry{}}
+// Create is [CreatePlanned] for the trials of the share. flags may be nil.
+func (share Share) Create(dir string, s *scenario.Scenario, command []string, flags *results.ThresholdFlags, target *kubetarget.Target) (run *results.Run, undo func() bool, err error) {
+	m := results.Manifest{Command: command, ThresholdFlags: flags, Slice: share.Slice, Trials: []results.Entry{}}
 	if !share.Slice.IsZero() {
 		m.Workdir, _ = os.Getwd() // without one, paths are compared as they are
 	}

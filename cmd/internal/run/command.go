@@ -38,7 +38,7 @@ type Command struct {
 	Repeat   *string  `placeholder:"N" group:"Scenario:" help:"Number of trials per system."`
 	Seed     *string  `placeholder:"N" group:"Scenario:" help:"Random seed for the load and the faults."`
 	Set      []string `sep:"none" placeholder:"PATH=VALUE" group:"Scenario:" help:"Override any scenario field, such as load.policy=leader. May be repeated."`
-	Resume   string   `predictor:"directory" placeholder:"DIR" group:"Scenario:" help:"Continue the interrupted run in DIR with its missing trials."`
+	Resume   string   `predictor:"directory" placeholder:"DIR" group:"Scenario:" help:"Continue the interrupted run in DIR with its missing trials. It keeps its thresholds, and flags add to them."`
 
 	Jobs runner.Jobs `placeholder:"N|auto" group:"Scenario:" help:"Run up to N fault trials of local servers at once, or with auto as many as the machine has capacity for. Their latency is not reported. Default: 1."`
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"nines/analysis/claims"
@@ -70,6 +71,10 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 		}
 		return err
 	}
+	c.Plans = slices.Clone(c.Plans)
+	for i := range c.Plans {
+		c.Plans[i].flags = c.Checks.Flags(i)
+	}
 	if c.ValidateOnly {
 		return nil
 	}
@@ -88,6 +93,9 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 	if several, err := c.series(target, show); err != nil {
 		return err
 	} else if several != nil {
+		if err := c.addFlags(runs); err != nil {
+			return err
+		}
 		return c.together(ctx, t, several, show)
 	}
 	held, s, err := c.begin(ctx, target, show)
@@ -95,6 +103,9 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 		return err
 	}
 	defer held.Release()
+	if err := c.addFlags(runs); err != nil {
+		return err
+	}
 	held.Target, held.jobs = target, c.Jobs
 	if c.Live {
 		if show.Live, err = console.ListenLive(held.Run.Manifest()); err != nil {
@@ -111,9 +122,6 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 
 // alone executes the only run of a request, evaluates its thresholds, and prints its results.
 func (c *Request) alone(ctx context.Context, t console.Terminal, held *LockedRun, s *scenario.Scenario, show *console.Display) error {
-	if err := c.Checks.SaveDeferred(held.Run.Dir()); err != nil {
-		return err
-	}
 	slice := held.Run.Manifest().Slice
 	if resultdir.IsEmptySlice(held.Run) {
 		show.Close()
@@ -154,6 +162,9 @@ func (c *Request) thresholdPlans(runs []Pending) (all []thresholdreport.Plan) {
 				p.Trials[k].Facts.Shared = new(results.Sharing)
 			}
 		}
+		if r.resumed != nil {
+			p.Begun = []*results.Run{r.resumed}
+		}
 		switch {
 		case len(runs) == 1:
 		case r.resumed != nil:
@@ -166,6 +177,19 @@ func (c *Request) thresholdPlans(runs []Pending) (all []thresholdreport.Plan) {
 	return all
 }
 
+// addFlags records the thresholds that the command has added to those of resumed runs.
+func (c *Request) addFlags(runs []Pending) error {
+	for i, r := range runs {
+		if r.resumed == nil || c.Checks == nil {
+			continue
+		}
+		if err := r.resumed.SetThresholdFlags(c.Checks.Flags(i)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // begin creates and locks a new results directory for the scenario, or reopens the one to resume.
 func (c *Request) begin(ctx context.Context, target *kubetarget.Target, show *console.Display) (*LockedRun, *scenario.Scenario, error) {
 	if c.Resume != "" {
@@ -175,7 +199,7 @@ func (c *Request) begin(ctx context.Context, target *kubetarget.Target, show *co
 		return reopen(ctx, c.Resume, show, c.Outside...)
 	}
 	s := c.Plans[0].Scenario
-	run, undo, err := c.Plans[0].Share.Create(c.Out, s, c.Plans[0].Command, target)
+	run, undo, err := c.Plans[0].Share.Create(c.Out, s, c.Plans[0].Command, c.Plans[0].flags, target)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -213,9 +237,6 @@ func (c *Request) together(ctx context.Context, t console.Terminal, s *Series, s
 	show.Line("%s; results: %s", humanize.Count(len(s.members), "run"), s.Dir)
 	s.jobs = c.Jobs
 	s.checks = c.Checks
-	if err := c.Checks.SaveDeferred(s.Dir); err != nil {
-		return err
-	}
 	err := s.Run(ctx, show)
 	show.Close()
 	return s.Conclude(c.Output, t, err, s.Status())

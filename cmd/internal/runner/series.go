@@ -76,6 +76,8 @@ type Plan struct {
 	Command  []string
 	Warnings []string        // about the flags; those about the scenario follow from its values
 	Share    resultdir.Share // set by [Split]
+
+	flags *results.ThresholdFlags // set by [Run]
 }
 
 // NewSeries creates the directories of all runs up front, so that each can be resumed from its own
@@ -110,7 +112,7 @@ func NewSeries(dir, name string, command []string, plans []Plan, target *kubetar
 		return syscall.Rmdir(dir) == nil
 	}}
 	for _, p := range plans {
-		run, undo, err := p.Share.Create(filepath.Join(dir, p.Name), p.Scenario, p.Command, target)
+		run, undo, err := p.Share.Create(filepath.Join(dir, p.Name), p.Scenario, p.Command, p.flags, target)
 		if err != nil {
 			s.Undo()
 			return nil, err

@@ -133,7 +133,7 @@ func TestSliceMovesToAnotherMachineOnlyBetweenGroups(t *testing.T) {
 	trials := PendingOf(plan)[0].Trials
 	other := results.Machine{CPU: "Z80", Cores: 1}
 	for complete, mayMove := range []bool{true, false, true, false} {
-		run, _, err := plan.Share.Create(t.TempDir(), s, nil, nil)
+		run, _, err := plan.Share.Create(t.TempDir(), s, nil, nil, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,6 +1,7 @@
 package thresholdreport
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -10,13 +11,15 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
+	"nines/results"
 )
 
-// A Plan is a run that has not started yet.
+// A Plan is a run whose thresholds have yet to be evaluated.
 type Plan struct {
 	Name       string // the run's directory name, if the command has several runs
 	Thresholds []string
 	Trials     []threshold.PlannedTrial
+	Begun      []*results.Run // the run if it is resumed, or its slices if they are merged
 }
 
 // PlanOf describes the run of a scenario, with all its trials.
@@ -28,7 +31,8 @@ func PlanOf(s *scenario.Scenario) Plan {
 }
 
 // Prepare rejects thresholds that the planned runs cannot pass, and reads the baseline. With several
-// plans, a --threshold applies only to the plans that its selector matches.
+// plans, a --threshold applies only to the plans that its selector matches. A run that has begun keeps the flags
+// that it was given, and the command's are added to them.
 func (c *Checks) Prepare(plans ...Plan) error {
 	if c == nil {
 		return nil
@@ -43,6 +47,9 @@ func (c *Checks) Prepare(plans ...Plan) error {
 			}
 			r.checks = append(r.checks, check{Threshold: t})
 		}
+		if err := c.recall(r, p); err != nil {
+			return exit.BadInput(err)
+		}
 		c.runs = append(c.runs, r)
 	}
 	for _, f := range c.flags {
@@ -54,6 +61,12 @@ func (c *Checks) Prepare(plans ...Plan) error {
 		return problems
 	}
 	for i, r := range c.runs {
+		if c.Baseline != "" {
+			var err error
+			if r.given.Baseline, err = filepath.Abs(filepath.Join(c.Baseline, r.name)); err != nil {
+				return exit.BadInput(fmt.Errorf("--baseline: %w", err))
+			}
+		}
 		for _, t := range r.checks {
 			c.warn(t.String(), t.failOn, plans[i].Trials)
 		}
@@ -70,7 +83,8 @@ func (c *Checks) assign(f check, plans []Plan) (unmatched error) {
 		err := f.Check(p.Trials)
 		switch {
 		case err == nil, f.failOn && len(plans) > 1: // in a series, a --fail-on that matches nothing is inconclusive, not an error
-			c.runs[i].checks, matched = append(c.runs[i].checks, f), true
+			c.runs[i].add(f)
+			matched = true
 		case errors.Is(err, threshold.ErrNoMatch):
 			unmatched = err
 		case p.Name != "":
@@ -92,20 +106,14 @@ func (c *Checks) readBaselines(plans []Plan) error {
 			if !t.UsesBaseline() {
 				continue
 			}
-			if used = true; c.Baseline == "" {
-				return exit.BadInput(c.errNoBaseline(t.Threshold))
+			if used = true; r.given.Baseline == "" {
+				return exit.BadInput(errNoBaseline(t.Threshold, plans[i]))
 			}
-			if r.baseline.Trials == nil {
-				var err error
-				if r.baseline, err = c.open(filepath.Join(c.Baseline, r.name)); err != nil {
-					return exit.BadInput(fmt.Errorf("--baseline: %w", err))
-				}
-				if why := resultdir.WhyPartial(&r.baseline); why != "" {
-					fmt.Fprintf(c.warnings, "warning: --baseline %s, so the thresholds that refer to it will be inconclusive\n", why)
-				}
+			if err := c.readBaseline(r); err != nil {
+				return exit.BadInput(err)
 			}
 			if err := t.CheckBaseline(plans[i].Trials, r.baseline.Summaries()); err != nil {
-				return exit.BadInput(fmt.Errorf("--baseline %s: threshold %w", c.Baseline, err))
+				return exit.BadInput(fmt.Errorf("--baseline %s: threshold %w", cmp.Or(c.Baseline, r.given.Baseline), err))
 			}
 		}
 	}
@@ -115,8 +123,28 @@ func (c *Checks) readBaselines(plans []Plan) error {
 	return nil
 }
 
-func (c *Checks) errNoBaseline(t threshold.Threshold) error {
-	if c.merges {
+// readBaseline reads the run that --baseline names, or else the one that it named when r began.
+func (c *Checks) readBaseline(r *run) (err error) {
+	switch {
+	case r.baseline.Trials != nil:
+		return nil
+	case c.Baseline != "":
+		if r.baseline, err = c.open(filepath.Join(c.Baseline, r.name)); err != nil {
+			return fmt.Errorf("--baseline: %w", err)
+		}
+	default:
+		if r.baseline, err = c.open(r.given.Baseline); err != nil {
+			return fmt.Errorf("the baseline of the run: %w; if it has moved, add --baseline DIR", err)
+		}
+	}
+	if why := resultdir.WhyPartial(&r.baseline); why != "" {
+		fmt.Fprintf(c.warnings, "warning: --baseline %s, so the thresholds that refer to it will be inconclusive\n", why)
+	}
+	return nil
+}
+
+func errNoBaseline(t threshold.Threshold, p Plan) error {
+	if p.Begun != nil {
 		return fmt.Errorf("threshold %q needs a baseline: add --baseline DIR", t)
 	}
 	return fmt.Errorf("threshold %q needs a baseline: use nines run --baseline DIR, or nines compare BASELINE DIR; "+

@@ -1,76 +1,20 @@
 package thresholdreport
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"path/filepath"
 	"slices"
 
 	"nines/analysis/compare"
 	"nines/analysis/threshold"
-	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/results"
 )
-
-// deferredFile keeps the threshold flags of a slice for nines merge. Those of the scenario are in its manifest.
-const deferredFile = "deferred-thresholds.json"
-
-type deferredFlags struct {
-	Schema            int      `json:"schema"`
-	Thresholds        []string `json:"thresholds,omitempty"`
-	FailOn            []string `json:"fail_on,omitempty"`
-	AcceptPartialView bool     `json:"accept_partial_view,omitempty"`
-}
 
 // Defer makes the checks those of a slice, whose trials cannot decide a threshold. Call it before [Checks.Prepare].
 func (c *Checks) Defer() {
 	if c != nil {
 		c.deferred = true
 	}
-}
-
-// SaveDeferred adds the threshold flags to those that the slice in dir passes on to nines merge.
-func (c *Checks) SaveDeferred(dir string) error {
-	if c == nil || !c.deferred || len(c.flags) == 0 && !c.AcceptPartialView {
-		return nil
-	}
-	saved, err := readDeferred(dir)
-	if err != nil {
-		return err
-	}
-	saved.Schema = results.Schema
-	saved.Thresholds = appendNew(saved.Thresholds, c.Thresholds)
-	saved.FailOn = appendNew(saved.FailOn, c.FailOn)
-	saved.AcceptPartialView = saved.AcceptPartialView || c.AcceptPartialView
-	return results.WriteJSON(filepath.Join(dir, deferredFile), saved)
-}
-
-// AdoptDeferred adds the threshold flags that the slices in dirs were given. Call it before [Checks.Prepare].
-func (c *Checks) AdoptDeferred(dirs ...string) error {
-	if c == nil {
-		return nil
-	}
-	for _, dir := range dirs {
-		saved, err := readDeferred(dir)
-		if err != nil {
-			return exit.BadInput(err)
-		}
-		c.Thresholds = appendNew(c.Thresholds, saved.Thresholds)
-		c.FailOn = appendNew(c.FailOn, saved.FailOn)
-		c.AcceptPartialView = c.AcceptPartialView || saved.AcceptPartialView
-	}
-	c.flags, c.merges = nil, true
-	return c.parse()
-}
-
-func readDeferred(dir string) (saved deferredFlags, err error) {
-	err = results.ReadJSON(filepath.Join(dir, deferredFile), "list of thresholds", &saved)
-	if errors.Is(err, fs.ErrNotExist) {
-		return saved, nil
-	}
-	return saved, err
 }
 
 func appendNew(all, more []string) []string {

@@ -19,6 +19,7 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/internal/base/redact"
 	"nines/internal/explore"
+	"nines/results"
 )
 
 // Options are the flags of a command that concern thresholds.
@@ -52,7 +53,6 @@ type Checks struct {
 	searches []testCase // the results of nines explore
 	notes    []string   // how a run differs from its baseline
 	deferred bool       // see [Checks.Defer]
-	merges   bool       // see [Checks.AdoptDeferred]
 
 	alternatives []Alternative
 }
@@ -75,6 +75,7 @@ type run struct {
 	checks   []check
 	trials   []analysis.Summary
 	baseline compare.Run
+	given    results.ThresholdFlags // see [Checks.Flags]
 }
 
 // A Result is the outcome of one threshold for one system.
