@@ -45,6 +45,20 @@ func (s *Summary) FailedFromContention() (checks []string) {
 	return checks
 }
 
+// LostWrites returns how many acknowledged writes the trial has proved to be lost, by its probes or by the check of
+// durability. They are lost even if the trial is invalid, or the system's guarantees allow it.
+func (s *Summary) LostWrites() (n int) {
+	if s.Writes != nil {
+		n = s.Writes.Lost
+	}
+	for _, c := range s.Checks {
+		if c.Name == "durable" && c.Observed != VerdictOK {
+			n = max(n, c.Lost, c.Keys)
+		}
+	}
+	return n
+}
+
 // ChecksAffecting returns the validity checks that failed or warned and could have changed one value
 // of a metric by more than 10%. The value is invalid if one of them failed. The metric is named as
 // in summary.csv or episodes.json, and episode is nil for a value of the whole trial.

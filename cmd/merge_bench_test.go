@@ -69,7 +69,7 @@ func copyIntoSlices(b *testing.B, recorded string, repeats int, summaries bool) 
 	inputs := b.TempDir()
 	for index := 1; index <= count; index++ {
 		share := runner.Split([]runner.Plan{{Scenario: s}}, slicing.Slice{Index: index, Count: count})[0].Share
-		run, _, err := share.Create(filepath.Join(inputs, fmt.Sprint(index)), s, []string{"nines", "run"}, nil)
+		run, _, err := share.Create(filepath.Join(inputs, fmt.Sprint(index)), s, []string{"nines", "run"}, nil, nil)
 		check(err)
 		for _, p := range share.Of(assembly.List(s)) {
 			repeat := 1 + (p.Repeat-1)%recordedRepeats

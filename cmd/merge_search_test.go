@@ -129,7 +129,7 @@ func TestSlicesOfOtherSearchesAreRefused(t *testing.T) {
 	messages := golden.Open(t)
 	t.Chdir(t.TempDir())
 	const search = "explore --systems paxos --trials 1 " // so the later slices are empty, and quick
-	for _, args := range []string{"2/4 --out a", "2/4 --out again", "3/4 --out seed --seed 2", "3/4 --out faults --faults kill", "3/4 --out for --for 5m", "3/4 --out build"} {
+	for _, args := range []string{"2/4 --out a", "3/4 --out seed --seed 2", "3/4 --out faults --faults kill", "3/4 --out for --for 5m", "3/4 --out build"} {
 		exitsWith(t, exit.OK, strings.Fields(search+"--slice "+args)...)
 	}
 	text, err := os.ReadFile("build/explore.json")
@@ -138,7 +138,7 @@ func TestSlicesOfOtherSearchesAreRefused(t *testing.T) {
 	}
 	write(t, "build/explore.json", strings.Replace(string(text), `"nines": "`, `"nines": "v9`, 1))
 	for _, args := range []string{
-		"merge a again", "merge a seed", "merge a faults", "merge a for", "merge a --threshold lost_writes==0",
+		"merge a seed", "merge a faults", "merge a for", "merge a --threshold lost_writes==0",
 		search + "--slice 3/4 --out a", search + "--slice 2/4 --out a --first", "explore --resume a --slice 2/4",
 	} {
 		wantUsageError(t, messages, strings.Fields(args)...)

@@ -121,6 +121,7 @@ func TestRunAgainstBaseline(t *testing.T) {
 		t.Errorf("no note says how the run differs from its baseline:\n%s", errs)
 	}
 	golden.Open(t).Check(t, "stderr", golden.Words(errs))
+	exitsWith(t, exit.Breached, "run", "--resume", base+"2") // it keeps the baseline too
 }
 
 func TestThresholdsOfCompare(t *testing.T) {

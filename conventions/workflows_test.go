@@ -124,38 +124,13 @@ func TestWorkflowSurvivesFailedSlice(t *testing.T) {
 	}
 }
 
-// A failed job is run again, and only its latest attempt is merged.
-func TestSliceWithViolationIsNotRunAgain(t *testing.T) {
+// TestWorkflowMergesAllAttempts runs the step of the merge, with a binary that prints its arguments.
+func TestWorkflowMergesAllAttempts(t *testing.T) {
 	_, err := exec.LookPath("bash")
 	testenv.Require(t, err)
 	dir := t.TempDir()
 	if err := os.Mkdir(filepath.Join(dir, "bin"), 0o700); err != nil {
 		t.Fatal(err)
-	}
-	_, w := guideWorkflows(t)
-	var script string
-	for _, step := range w.Jobs["slice"].Steps {
-		script += regexp.MustCompile(`\$\{\{.*?\}\}`).ReplaceAllString(step.Run, "1")
-	}
-	for code := range 5 {
-		write(t, filepath.Join(dir, "bin/nines"), "#!/bin/sh\nexit "+strconv.Itoa(code)+"\n")
-		step := exec.CommandContext(t.Context(), "bash", "-ec", script)
-		step.Dir = dir
-		if err := step.Run(); (err == nil) != (code <= 1) {
-			t.Errorf("after exit code %d, the step ends with %v", code, err)
-		}
-	}
-}
-
-// TestWorkflowMergesLatestAttempts runs the step of the merge, with a binary that prints its arguments.
-func TestWorkflowMergesLatestAttempts(t *testing.T) {
-	_, err := exec.LookPath("bash")
-	testenv.Require(t, err)
-	dir := t.TempDir()
-	for _, name := range []string{"bin", "slices/1/1", "slices/2/1", "slices/2/9", "slices/2/10", "slices/3/2"} {
-		if err := os.MkdirAll(filepath.Join(dir, name), 0o700); err != nil {
-			t.Fatal(err)
-		}
 	}
 	write(t, filepath.Join(dir, "bin/nines"), "#!/bin/sh\necho \"$@\"\n") // an artifact loses the permission to execute
 	_, w := guideWorkflows(t)
@@ -164,7 +139,7 @@ func TestWorkflowMergesLatestAttempts(t *testing.T) {
 		script += step.Run
 	}
 	got := strings.Fields(runCommand(t, dir, nil, "bash", "-ec", script))
-	if want := []string{"merge", "slices/1/1", "slices/2/10", "slices/3/2", "--out", "merged"}; !slices.Equal(got, want) {
+	if want := []string{"merge", "slices", "--out", "merged"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

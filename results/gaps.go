@@ -1,7 +1,9 @@
 package results
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"nines/internal/base/humanize"
@@ -32,6 +34,14 @@ func (m *Manifest) Incomplete() string {
 		return ""
 	}
 	return "these results cover only a part of the run: " + strings.Join(lacks, "; ")
+}
+
+// Damage returns an error if a gap is a trial that had finished, and so may have had a failure.
+func (m *Manifest) Damage() error {
+	if slices.ContainsFunc(m.Gaps, func(g Gap) bool { return g.Damage != "" }) {
+		return errors.New(m.DescribeGaps())
+	}
+	return nil
 }
 
 // DescribeGaps names the gaps, or returns "" if there are none.

@@ -2,7 +2,9 @@ package results
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -170,4 +172,37 @@ func verifyUnlisted(dir string, have []File) (problems []string, err error) {
 		problems = append(problems, fmt.Sprintf("%s is cut to %d of its %d faults", FaultsFile, len(faults), len(seen.Episodes)))
 	}
 	return problems, err
+}
+
+// ThresholdFlags returns the flags in the manifest. For a run of an earlier release, it returns what its other files
+// show of them, which includes the thresholds of its scenario, but not the baseline.
+func (r *Run) ThresholdFlags() (flags ThresholdFlags, err error) {
+	m := r.Manifest()
+	if m.ThresholdFlags != nil {
+		return *m.ThresholdFlags, nil
+	}
+	read := func(path string, into any) {
+		if failed := ReadJSON(path, "list of thresholds", into); !errors.Is(failed, fs.ErrNotExist) {
+			err = errors.Join(err, failed)
+		}
+	}
+	if !m.Slice.IsZero() {
+		const ofSlice = "deferred-thresholds.json"
+		dir := r.dir
+		if series, err := OpenSeries(filepath.Join(dir, "..")); err == nil && series.Slice == m.Slice {
+			dir = filepath.Join(dir, "..")
+		}
+		read(filepath.Join(dir, ofSlice), &flags)
+	}
+	var outcomes Thresholds
+	read(r.Path(ThresholdsFile), &outcomes)
+	for _, outcome := range outcomes.Results {
+		if condition, ok := strings.CutPrefix(outcome.Threshold, "--fail-on '"); ok {
+			flags.FailOn = append(flags.FailOn, strings.TrimSuffix(condition, "'"))
+		} else if outcome.Threshold != "regression test" {
+			flags.Thresholds = append(flags.Thresholds, outcome.Threshold)
+		}
+	}
+	flags.Thresholds, flags.FailOn = slices.Compact(flags.Thresholds), slices.Compact(flags.FailOn)
+	return flags, err
 }

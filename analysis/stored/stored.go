@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"nines/analysis"
@@ -102,8 +101,8 @@ func (r *Run) NeedTrials(verb string) error {
 	switch {
 	case len(r.Summaries) > 0:
 		return nil
-	case slices.ContainsFunc(m.Gaps, func(g results.Gap) bool { return g.Damage != "" }):
-		return fmt.Errorf("%s has no intact trial to %s: %s", r.Dir(), verb, m.DescribeGaps())
+	case m.Damage() != nil:
+		return fmt.Errorf("%s has no intact trial to %s: %w", r.Dir(), verb, m.Damage())
 	}
 	return fmt.Errorf("%s has no complete trial: there is nothing to %s", r.Dir(), verb)
 }

@@ -28,14 +28,26 @@ type sighting struct {
 
 // Merge returns the state of a search of which some slices have run, and copies the evidence of its findings to dir.
 // The slices ran side by side, so its time is that of the longest. A [Search] that continues it runs no trial twice.
+//
+// Attempts at the same slice must be adjacent. They repeat each other's trials, so only the first one's count, but all
+// supply findings.
 func (s *Space) Merge(dir string, parts []SliceResult) (State, error) {
 	merged := State{System: s.Label, Seed: parts[0].State.Seed, StartedBySlice: make([]uint64, parts[0].Slice.Count)}
 	var sightings []sighting
-	var seen map[string]int
+	var counted []SliceResult
+	seen, inSlice := map[string]int{}, map[string]int{}
 	for i := range parts {
 		part := &parts[i]
-		merged.addProgress(part)
-		addCounts(&seen, part.State.Symptoms)
+		if i == 0 || part.Slice != parts[i-1].Slice {
+			merged.addProgress(part)
+			counted = append(counted, *part)
+			clear(inSlice)
+		}
+		for kind, n := range part.State.Symptoms { // a slice adds the highest count of its attempts
+			more := max(0, n-inSlice[kind])
+			seen[kind] += more
+			inSlice[kind] += more
+		}
 		for _, f := range part.State.Findings {
 			sightings = append(sightings, sighting{f, part})
 		}
@@ -44,7 +56,7 @@ func (s *Space) Merge(dir string, parts []SliceResult) (State, error) {
 	if merged.Coverage.Trials+merged.Coverage.NotRun > 0 {
 		merged.Coverage.Snapshots.Visible = s.snapshotVisibility(&merged.Coverage)
 	}
-	if err := merged.keepNotStarted(dir, parts); err != nil {
+	if err := merged.keepNotStarted(dir, counted); err != nil {
 		return merged, err
 	}
 	slices.SortStableFunc(sightings, func(a, b sighting) int { return cmp.Compare(a.Trial, b.Trial) })

@@ -186,6 +186,21 @@ func TestMergeListsEachFindingOnce(t *testing.T) {
 	}
 }
 
+func TestAttemptsAtASliceCountOnce(t *testing.T) {
+	lost := Symptom{Class: Safety, Kind: "durable"}
+	attempt := func(started uint64, seen int) SliceResult {
+		state := &State{Started: started, Symptoms: map[string]int{lost.Kind: seen}}
+		if seen > 0 {
+			state.Findings = []*Finding{{Symptom: lost, Trial: 1}}
+		}
+		return SliceResult{slicing.Slice{Index: 1, Count: 1}, state, func(_, _ string) error { return nil }}
+	}
+	merged, err := spaceOf(t, "paxos").Merge(t.TempDir(), []SliceResult{attempt(9, 0), attempt(4, 2), attempt(4, 2)})
+	if err != nil || merged.Started != 9 || len(merged.Findings) != 1 || merged.Findings[0].Seen != 2 {
+		t.Errorf("got %+v (%v), want 9 trials, and one finding that was seen twice", merged, err)
+	}
+}
+
 // The whole search lists a symptom as soon as one trial shows it without an earlier finding.
 func TestMergeKeepsAFindingThatLaterStoodAlone(t *testing.T) {
 	lost, stale := Symptom{Class: Safety, Kind: "durable"}, Symptom{Class: Safety, Kind: "linearizable"}

@@ -373,7 +373,7 @@ func (s *session) conclusion(ctx context.Context, failed error) error {
 		return fmt.Errorf("%w; to continue, run: %s explore --resume %s", exit.ErrInterrupted, s.Outside.Binary(), shellword.Quote(s.dir))
 	case failed != nil:
 		return failed
-	case slices.ContainsFunc(s.record.Searches, func(s explore.State) bool { return len(s.Violations()) > 0 }):
+	case s.record.hasViolations():
 		return exit.Status(exit.Violation)
 	case s.record.isEmptySlice():
 		return nil

@@ -6,9 +6,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
+	"nines/cmd/internal/attempt"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/sliceset"
@@ -32,12 +34,28 @@ func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	if err := s.recall(); err != nil {
 		return err
 	}
-	var present []slicerecord.Record
 	for _, in := range r.Inputs {
 		if err := records[in.Dir].checkSystems(s.Scenario); err != nil {
 			return exit.BadInput(fmt.Errorf("%s: %w", in.Dir, err))
 		}
+	}
+	var present []slicerecord.Record
+	var inputs []sliceset.Input // the attempt that counts comes before the others at its slice
+	for _, slice := range r.Present() {
+		in, err := r.Choose(slice, "its trials", func(in sliceset.Input) (attempt.Outcome, error) { return records[in.Dir].progress(), nil })
+		if err != nil {
+			return err
+		}
 		present = append(present, records[in.Dir].Slices[0])
+		inputs = append(inputs, in)
+		for _, other := range r.Attempts(slice) {
+			if other.Dir != in.Dir {
+				inputs = append(inputs, other)
+			}
+			if !other.IsCopy && records[other.Dir].hasViolations() {
+				r.Use(other, "its findings")
+			}
+		}
 	}
 	s.record = &record{
 		Schema: first.Schema, Versions: first.Versions, Scenario: first.Scenario, Settings: first.firstSettings(),
@@ -53,7 +71,7 @@ func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	defer out.Close()
 	s.dir = out.Dir
 	for i := range s.spaces {
-		if err := s.mergeSystem(i, r.Set, records); err != nil {
+		if err := s.mergeSystem(ctx, i, inputs, records); err != nil {
 			return err
 		}
 	}
@@ -85,14 +103,34 @@ func readSlices(r sliceset.Request) (map[string]*record, error) {
 	})
 }
 
+// progress returns how far an attempt at a slice has got. It leaves out the findings, because those of all attempts
+// are merged.
+func (r *record) progress() attempt.Outcome {
+	o := attempt.Outcome{State: attempt.Valid}
+	for _, s := range r.Searches {
+		o.Trials += s.Coverage.Trials
+		if !s.Conclusive() {
+			o.State = attempt.Invalid
+		}
+	}
+	if !r.Slices[0].Complete {
+		o.State = attempt.Unfinished
+	}
+	return o
+}
+
+func (r *record) hasViolations() bool {
+	return slices.ContainsFunc(r.Searches, func(s explore.State) bool { return len(s.Violations()) > 0 })
+}
+
 // mergeSystem merges the searches of system i, in place of what an earlier merge has left.
-func (s *session) mergeSystem(i int, set *sliceset.Set, records map[string]*record) error {
+func (s *session) mergeSystem(ctx context.Context, i int, inputs []sliceset.Input, records map[string]*record) error {
 	space := s.spaces[i]
 	var parts []explore.SliceResult
-	for _, in := range set.Inputs {
+	for _, in := range inputs {
 		parts = append(parts, explore.SliceResult{
 			Slice: in.Slice, State: &records[in.Dir].Searches[i],
-			Copy: func(from, to string) error { return sliceset.Copy(in.Dir, filepath.Join(space.Label, from), to) },
+			Copy: func(from, to string) error { return sliceset.Copy(ctx, in.Dir, filepath.Join(space.Label, from), to) },
 		})
 	}
 	if err := os.RemoveAll(s.dirOf(space)); err != nil {

@@ -19,7 +19,7 @@ import (
 
 // Command is nines merge, with its flags.
 type Command struct {
-	Dirs []string `arg:"" name:"dir" predictor:"directory" help:"Results directories of slices, or directories that contain them."`
+	Dirs []string `arg:"" name:"dir" predictor:"file" help:"Results directories of slices, or directories or zip archives that contain them at any depth."`
 	Flags
 }
 
@@ -43,7 +43,9 @@ func (c *Flags) CheckOptions() thresholdreport.Options {
 func (*Command) Help() string {
 	return "Merges the results that nines run, scorecard or explore recorded with --slice I/N into one ordinary results directory, " +
 		"and reports it as that command would. The slices must have the same build, scenario and N. They are not changed.\n\n" +
-		"If a slice is missing or incomplete, merge reports the rest and prints the command that completes it. Then merge again." +
+		"If a slice is missing or incomplete, merge reports the rest and prints the command that completes it. Then merge again.\n\n" +
+		"Give it all attempts at a slice. A later one supplies what an earlier one lacks or has invalid, but never replaces " +
+		"a violation, a breached threshold or a lost write." +
 		cmdline.Examples(
 			"nines merge slice-1 slice-2 slice-3 --out merged",
 			"nines merge artifacts --out merged --threshold 'write_downtime < 5s' --junit junit.xml",
@@ -63,7 +65,10 @@ func ExitCodes() string {
 
 // Run implements the command.
 func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
-	set, notFound := sliceset.Find(c.Dirs)
+	set, notFound := sliceset.Find(ctx, c.Dirs)
+	if notFound == nil {
+		defer set.Close()
+	}
 	if notFound == nil && c.JUnit != "" {
 		if err := set.CheckOutside(c.JUnit); err != nil {
 			return exit.BadInput(fmt.Errorf("--junit: %w", err))
@@ -76,7 +81,7 @@ func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.
 		if err := c.checkThresholds(set.Kind); err != nil {
 			return exit.BadInput(err)
 		}
-		return merge(ctx, t, sliceset.Request{Set: set, Out: c.Out, Output: c.Output.Mode(), Checks: checks, Outside: outside})
+		return set.Explain(merge(ctx, t, sliceset.Request{Set: set, Out: c.Out, Output: c.Output.Mode(), Checks: checks, Outside: outside}))
 	})
 }
 

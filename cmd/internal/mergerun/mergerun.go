@@ -38,6 +38,11 @@ func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	if err != nil {
 		return err
 	}
+	for _, run := range runs {
+		if err := run.chooseTrials(ctx, r.Checks); err != nil {
+			return exit.BadInput(err)
+		}
+	}
 	out, err := r.OpenOut(ctx, r.Out)
 	if err != nil {
 		return err
@@ -83,7 +88,7 @@ func prepare(r sliceset.Request, subdirs []string) (runs []*slicedRun, err error
 			return nil, err
 		}
 		plan := thresholdreport.PlanOf(run.scenario)
-		for _, s := range run.slices {
+		for _, s := range run.inputs {
 			plan.Begun = append(plan.Begun, s.run)
 		}
 		if r.Kind == sliceset.Series {

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"time"
 
@@ -30,10 +31,7 @@ func (r *slicedRun) write(ctx context.Context, dir string, flags *results.Thresh
 		return nil, err
 	}
 	for i := range r.trials {
-		if ctx.Err() != nil {
-			return nil, exit.ErrInterrupted
-		}
-		if err := r.trials[i].copyTo(dir); err != nil {
+		if err := r.trials[i].copyTo(ctx, r.subdir, dir); err != nil {
 			return nil, exit.BadInput(err)
 		}
 	}
@@ -56,15 +54,14 @@ func removeEarlier(dir string) error {
 	return nil
 }
 
-func (t *trial) copyTo(dir string) error {
-	if t.from == nil {
+func (t *trial) copyTo(ctx context.Context, subdir, dir string) error {
+	if !t.isComplete() {
 		return nil
 	}
 	target := resultdir.TrialPath(dir, t.Trial)
-	err := sliceset.Copy(t.from.Dir, resultdir.TrialPath(t.from.subdir, t.Trial), target)
+	err := sliceset.Copy(ctx, t.from.Dir, resultdir.TrialPath(subdir, t.Trial), target)
 	if errors.Is(err, fs.ErrNotExist) && t.from.manifest.Ended == nil { // a running slice has set the trial aside
-		t.from.lacks = true
-		t.from, t.State, t.Why = nil, results.Planned, ""
+		t.State, t.Why = results.Planned, ""
 		return os.RemoveAll(target)
 	}
 	return err
@@ -72,28 +69,26 @@ func (t *trial) copyTo(dir string) error {
 
 // manifest returns that of the whole run. It has an end only if every slice is complete.
 func (r *slicedRun) manifest(flags *results.ThresholdFlags) *results.Manifest {
-	m := r.slices[0].manifest
+	m := r.inputs[0].manifest
 	m.ThresholdFlags = flags
 	m.Slice, m.Workdir, m.Command = slicing.Slice{}, "", slicing.Slice{}.Command(m.Command)
 	m.Trials, m.Resumed, m.Kernels, m.OtherBuilds, m.ResumedOn = nil, nil, nil, nil, nil
-	if at := slices.IndexFunc(r.trials, func(t trial) bool { return t.from != nil }); at >= 0 {
+	if at := slices.IndexFunc(r.trials, trial.isComplete); at >= 0 {
 		m.Machine = r.trials[at].from.manifest.Machine
 	}
 	for _, t := range r.trials {
 		m.Trials = append(m.Trials, t.Entry)
 	}
-	m.Merged = make([]results.MergedSlice, r.set.Count)
-	for _, missing := range r.set.Missing() {
-		m.Merged[missing.Index-1] = results.MergedSlice{Slice: missing, ToComplete: r.set.ToComplete(missing)}
+	m.Merged = nil
+	for index := 1; index <= r.set.Count; index++ {
+		m.Merged = append(m.Merged, r.describe(slicing.Slice{Index: index, Count: r.set.Count}))
 	}
 	var ended time.Time
-	for _, s := range r.slices {
+	for i, s := range r.inputs {
 		own := &s.manifest
-		merged := results.MergedSlice{Slice: s.Slice, Machine: &own.Machine}
-		if s.lacks || own.Ended == nil && len(own.Trials) > 0 {
-			merged.ToComplete = r.set.ToComplete(s.Slice)
+		if i > 0 && reflect.DeepEqual(own, &r.inputs[i-1].manifest) { // a copy
+			continue
 		}
-		m.Merged[s.Slice.Index-1] = merged
 		m.Resumed = append(m.Resumed, own.Resumed...)
 		m.OtherBuilds = append(m.OtherBuilds, own.OtherBuilds...)
 		if own.Started.Before(m.Started) {
@@ -107,4 +102,25 @@ func (r *slicedRun) manifest(flags *results.ThresholdFlags) *results.Manifest {
 		m.Ended = &ended
 	}
 	return &m
+}
+
+// describe returns the machine of a slice's first trial, and whether the slice is complete.
+func (r *slicedRun) describe(slice slicing.Slice) results.MergedSlice {
+	merged := results.MergedSlice{Slice: slice}
+	if all := r.set.Attempts(slice); len(all) > 0 {
+		merged.Machine = &r.inputOf(all[0]).manifest.Machine
+	}
+	finished := r.set.Finished(slice, func(in sliceset.Input) bool {
+		own := &r.inputOf(in).manifest
+		return own.Ended != nil || len(own.Trials) == 0
+	})
+	for _, t := range slices.Backward(r.trials) {
+		if t.from != nil && t.from.Slice == slice {
+			merged.Machine, finished = &t.from.manifest.Machine, finished && t.isComplete()
+		}
+	}
+	if !finished {
+		merged.ToComplete = r.set.ToComplete(slice)
+	}
+	return merged
 }

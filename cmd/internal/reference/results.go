@@ -51,7 +51,7 @@ func trialFiles() []resultFile {
 		{results.StampFile, "A digest that shows whether those two files are current.", nil},
 		{results.NodesDir + "/", "The log of each node.", nil},
 		{"config/", "The command lines and configuration files of each real server node, with secrets redacted.", nil},
-		{results.FirstAttemptDir + "/", "The files of the first attempt, if `restart_invalid` reran the trial.", nil},
+		{results.FirstAttemptDir + "/", "The files of the first attempt, if `restart_invalid` or `--jobs` reran the trial.", nil},
 		{results.StacksFile, "Goroutine stacks, if the trial hung or crashed.", nil},
 		{"cpu.pprof", "A CPU profile, if the environment variable `NINES_PROFILE` was set.", nil},
 	}

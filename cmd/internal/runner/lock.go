@@ -9,6 +9,7 @@ import (
 
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
+	"nines/cmd/internal/thresholdreport"
 	"nines/results"
 )
 
@@ -20,6 +21,7 @@ type LockedRun struct {
 
 	Target *kubetarget.Target // nil if the run uses no Kubernetes cluster
 	jobs   Jobs
+	checks *thresholdreport.Checks
 }
 
 // LockRun locks a results directory that was just created. If that fails, it calls undo.

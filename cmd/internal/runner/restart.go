@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"nines/analysis"
+	"nines/cmd/internal/attempt"
+	"nines/cmd/internal/exit"
 	"nines/internal/measurement/checkname"
 	"nines/internal/run/assembly"
 )
@@ -21,12 +23,23 @@ func restartReasons(p assembly.Trial, s *analysis.Summary) (checks []string) {
 	return checks
 }
 
+// mayRepeat reports whether another attempt may replace an invalid one. If not, it says why.
+func (h *LockedRun) mayRepeat(j *job, s analysis.Summary) bool {
+	all := []analysis.Summary{s}
+	o := attempt.Of(all, true, exit.OfTrials(all), h.checks.Breaches(h.Run.Dir(), all))
+	if failures := o.Failures(); failures != "" {
+		j.stage.Display.LineOnce("%s: invalid, but not repeated, because it has %s", j.stage.Title, failures)
+		return false
+	}
+	return true
+}
+
 // runWithRestart runs a trial, and runs it once more if the scenario allows that and the trial was
 // invalid before its first fault.
 func (h *LockedRun) runWithRestart(ctx context.Context, j *job) (analysis.Summary, error) {
 	sum, err := h.runTrial(ctx, j)
 	checks := restartReasons(j.Trial, &sum)
-	if err != nil || checks == nil || ctx.Err() != nil {
+	if err != nil || checks == nil || ctx.Err() != nil || !h.mayRepeat(j, sum) {
 		return sum, err
 	}
 	j.stage.Display.Line("%s: invalid before its first fault (%s); restarting it once", j.stage.Title, checkname.Flaws(checks))

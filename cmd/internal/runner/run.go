@@ -106,7 +106,7 @@ func Run(ctx context.Context, t console.Terminal, c Request) (err error) {
 	if err := c.addFlags(runs); err != nil {
 		return err
 	}
-	held.Target, held.jobs = target, c.Jobs
+	held.Target, held.jobs, held.checks = target, c.Jobs, c.Checks
 	if c.Live {
 		if show.Live, err = console.ListenLive(held.Run.Manifest()); err != nil {
 			return err

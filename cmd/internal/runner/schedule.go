@@ -146,7 +146,7 @@ func (c *scheduler) end(j *job) error {
 	}
 	expected := assembly.DurationOfPart(j.Trial, j.summary.Facts.Episodes)
 	c.tempo.took(expected, time.Since(j.began))
-	if checks := j.summary.FailedFromContention(); checks != nil {
+	if checks := j.summary.FailedFromContention(); checks != nil && c.mayRepeat(j, j.summary) {
 		return c.requeue(j, checks)
 	}
 	c.show.Overall.Advance(time.Duration(float64(expected) / max(1, c.atOnce)))

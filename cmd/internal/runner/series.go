@@ -187,7 +187,7 @@ func (s *Series) one(ctx context.Context, m member, which string, show *console.
 		return err
 	}
 	defer h.Release()
-	h.Target, h.jobs = s.target, s.jobs
+	h.Target, h.jobs, h.checks = s.target, s.jobs, s.checks
 	if resultdir.IsEmptySlice(h.Run) {
 		return h.Run.End(time.Now())
 	}

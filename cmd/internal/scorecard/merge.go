@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 
+	"nines/analysis"
+	"nines/cmd/internal/attempt"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/sliceset"
@@ -23,14 +26,18 @@ func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	if err != nil {
 		return err
 	}
+	sources, err := chooseSteps(ctx, r.Set, cards)
+	if err != nil {
+		return exit.BadInput(err)
+	}
 	out, err := r.OpenOut(ctx, r.Out)
 	if err != nil {
 		return err
 	}
 	defer out.Close()
-	merged := mergeCards(r.Set, cards)
-	for _, row := range merged.Rows {
-		if err := copySteps(r.Set, &row, filepath.Join(out.Dir, row.System)); err != nil {
+	merged := mergeCards(r.Set, cards, sources)
+	for i, row := range merged.Rows {
+		if err := copySteps(ctx, sources, i, &row, filepath.Join(out.Dir, row.System)); err != nil {
 			return err
 		}
 	}
@@ -63,48 +70,118 @@ func readSlices(set *sliceset.Set) (map[string]*scorecard.Card, error) {
 	return cards, set.Require("scorecards", func(in sliceset.Input) ([]sliceset.Property, error) { return properties(cards[in.Dir]), nil })
 }
 
+// chooseSteps returns the attempt that supplies each step, unless its slice is missing.
+func chooseSteps(ctx context.Context, set *sliceset.Set, cards map[string]*scorecard.Card) (map[stepID]sliceset.Input, error) {
+	sources := make(map[stepID]sliceset.Input)
+	for _, slice := range set.Present() {
+		pieces := piecesOf(set.Attempts(slice), cards)
+		for _, name := range slices.Sorted(maps.Keys(pieces)) {
+			in, err := set.Choose(slice, name, func(in sliceset.Input) (attempt.Outcome, error) {
+				return outcomeOf(ctx, in.Dir, cards[in.Dir], pieces[name])
+			})
+			if err != nil {
+				return nil, err
+			}
+			for _, step := range pieces[name] {
+				sources[step] = in
+			}
+		}
+	}
+	return sources, nil
+}
+
+// piecesOf divides the steps of a slice into those that must come from the same attempt, by a name for the user.
+func piecesOf(attempts []sliceset.Input, cards map[string]*scorecard.Card) map[string][]stepID {
+	pieces := make(map[string][]stepID)
+	for i, row := range cards[attempts[0].Dir].Rows {
+		isStuck := slices.ContainsFunc(attempts, func(in sliceset.Input) bool { return cards[in.Dir].Rows[i].Stuck != "" })
+		for step := range row.Steps.ByName() {
+			if row.Split[step].Slice != attempts[0].Slice.Index {
+				continue
+			}
+			name := row.System + "/" + step
+			if step == scorecard.SearchStep || step == scorecard.LoadStep { // the systems were interleaved on one machine
+				name = "the comparison of speed"
+			} else if isStuck { // a row has one clock
+				name = row.System
+			}
+			pieces[name] = append(pieces[name], stepID{i, step})
+		}
+	}
+	return pieces
+}
+
+// outcomeOf returns what the attempt in dir has shown in some steps.
+func outcomeOf(ctx context.Context, dir string, c *scorecard.Card, steps []stepID) (attempt.Outcome, error) {
+	var all []analysis.Summary
+	var status error
+	finished := true
+	for _, step := range steps {
+		row := &c.Rows[step.plan]
+		run, trials, err := openStep(ctx, filepath.Join(dir, row.System, step.name))
+		switch {
+		case err != nil:
+			return attempt.Outcome{}, err
+		case run != nil:
+			if m := run.Manifest(); m.Damage() != nil {
+				return attempt.Outcome{}, fmt.Errorf("in %s/%s, %w", row.System, step.name, m.Damage())
+			}
+			all, status = append(all, trials...), exit.Worse(status, exit.OfRun(run, trials))
+			finished = finished && run.Manifest().Ended != nil
+		case slices.Contains(row.Planned, step.name):
+			finished = false
+		}
+	}
+	return attempt.Of(all, finished, status, attempt.Breaches{}), nil
+}
+
 // mergeCards returns the card as it is before a report.
-func mergeCards(set *sliceset.Set, cards map[string]*scorecard.Card) *scorecard.Card {
+func mergeCards(set *sliceset.Set, cards map[string]*scorecard.Card, sources map[stepID]sliceset.Input) *scorecard.Card {
 	merged := *cards[set.Inputs[0].Dir]
 	merged.Rows = slices.Clone(merged.Rows)
 	merged.Slice, merged.Command = slicing.Slice{}, set.Command(slicing.Slice{})
-	var present []slicerecord.Record
-	for _, in := range set.Inputs {
-		c := cards[in.Dir]
-		present = append(present, c.Slices[0])
-		if c.Started.Before(merged.Started) {
-			merged.Started = c.Started
+	used := make(map[string]bool) // by directory
+	for step, in := range sources {
+		used[in.Dir] = true
+		if step.name == scorecard.FaultStep { // its attempt has all the steps that can be stuck
+			row := &cards[in.Dir].Rows[step.plan]
+			merged.Rows[step.plan].Stuck, merged.Rows[step.plan].Planned = row.Stuck, row.Planned
 		}
-		for _, row := range c.Rows {
-			if i := merged.RowOf(row.System); row.Stuck != "" {
-				merged.Rows[i].Stuck = row.Stuck
-				merged.Rows[i].Planned = row.Planned
+	}
+	var present []slicerecord.Record
+	for _, slice := range set.Present() {
+		record, all := slicerecord.Record{Slice: slice}, set.Attempts(slice)
+		for i, in := range all {
+			c := cards[in.Dir]
+			if c.Started.Before(merged.Started) {
+				merged.Started = c.Started
+			}
+			if used[in.Dir] || i == len(all)-1 && record.IsMissing() { // an empty slice supplies nothing
+				record.Machines = append(record.Machines, c.Slices[0].Machines...)
 			}
 		}
+		record.Complete = set.Finished(slice, func(in sliceset.Input) bool { return cards[in.Dir].Slices[0].Complete })
+		present = append(present, record)
 	}
 	merged.Slices = slicerecord.All(set.Count, present)
 	return &merged
 }
 
-// copySteps copies each step of a system from its slice, in place of what an earlier merge has left in dir.
-func copySteps(set *sliceset.Set, row *scorecard.Row, dir string) error {
-	owners := map[string]int{scorecard.StuckStep: row.Split[scorecard.FaultStep].Slice}
+// copySteps copies each step of the system in row i from its source, in place of what an earlier merge has left in dir.
+func copySteps(ctx context.Context, sources map[stepID]sliceset.Input, i int, row *scorecard.Row, dir string) error {
+	inputs := map[string]sliceset.Input{scorecard.StuckStep: sources[stepID{i, scorecard.FaultStep}]}
 	for name := range row.Steps.ByName() {
-		owners[name] = row.Split[name].Slice
+		inputs[name] = sources[stepID{i, name}]
 	}
-	for name, owner := range owners {
+	for name, in := range inputs {
 		if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
 			return err
 		}
-		at := slices.IndexFunc(set.Inputs, func(in sliceset.Input) bool { return in.Slice.Index == owner })
-		if at < 0 {
-			continue
-		}
 		from := filepath.Join(row.System, name)
-		if _, err := os.Lstat(filepath.Join(set.Inputs[at].Dir, from)); errors.Is(err, fs.ErrNotExist) {
+		if _, err := os.Lstat(filepath.Join(in.Dir, from)); in.Dir == "" || errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if err := sliceset.Copy(set.Inputs[at].Dir, from, filepath.Join(dir, name)); err != nil {
+		if err := sliceset.Copy(ctx, in.Dir, from, filepath.Join(dir, name)); err != nil {
 			return err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/stored"
+	"nines/cmd/internal/attempt"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
@@ -17,7 +18,7 @@ import (
 )
 
 // remaining returns what the earlier attempts at a slice have left to do of its groups, and sets aside what cannot be continued.
-func (r *scoreRun) remaining(plans []systemPlan, groups []*group) (left []systemPlan, err error) {
+func (r *scoreRun) remaining(ctx context.Context, plans []systemPlan, groups []*group) (left []systemPlan, err error) {
 	plans = slices.Clone(plans)
 	for i, p := range plans {
 		if r.card.Rows[i].Stuck != "" && p.inRealTime != nil {
@@ -35,7 +36,7 @@ func (r *scoreRun) remaining(plans []systemPlan, groups []*group) (left []system
 		}
 		for _, step := range steps {
 			if g.forSpeed || !runner.CanResume(dirOf(step), assembly.OutsideOf(g.pending[0].Scenario)...) {
-				if err := setAside(dirOf(step)); err != nil {
+				if err := setAside(ctx, dirOf(step)); err != nil {
 					return nil, err
 				}
 			}
@@ -54,13 +55,17 @@ func hasEnded(stepDir string) bool {
 // replacedDir is where the directory of a system keeps the steps that were run again.
 const replacedDir = "replaced"
 
-// setAside makes room for a step that will be run again, unless the scorecard could then lose a violation. In virtual
-// time, the same seeds are likely to show it again.
-func setAside(stepDir string) error {
-	inRealTime := func(s analysis.Summary) bool { return !s.Facts.Virtual }
-	if slices.ContainsFunc(violationsIn(stepDir), inRealTime) {
-		return exit.BadInput(fmt.Errorf("%s must be run again from its start, but has a consistency violation that might not recur: "+
-			"see nines report, and then move that directory elsewhere", stepDir))
+// setAside makes room for a step that will be run again, unless the scorecard could then lose a violation or a lost
+// write. In virtual time, the same seeds are likely to show it again.
+func setAside(ctx context.Context, stepDir string) error {
+	_, trials, err := openStep(ctx, stepDir)
+	if err != nil {
+		return err
+	}
+	trials = slices.DeleteFunc(trials, func(s analysis.Summary) bool { return s.Facts.Virtual })
+	if failures := attempt.Of(trials, false, exit.OfTrials(trials), attempt.Breaches{}).Failures(); failures != "" {
+		return exit.BadInput(fmt.Errorf("%s must be run again from its start, but has %s that might not recur: "+
+			"run the slice with a new --out, and give both directories to nines merge", stepDir, failures))
 	}
 	if !resultdir.IsFile(filepath.Join(stepDir, results.ManifestFile)) { // it has no results
 		return os.RemoveAll(stepDir)

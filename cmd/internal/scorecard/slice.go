@@ -41,7 +41,7 @@ func runSlice(ctx context.Context, t console.Terminal, o runner.Options, plans [
 	if err := r.writeCard(); err != nil {
 		return err
 	}
-	if plans, err = r.remaining(plans, groups); err != nil {
+	if plans, err = r.remaining(ctx, plans, groups); err != nil {
 		return err
 	}
 	r.measure(ctx, plans)

@@ -122,7 +122,7 @@ func TestSliceContinuesItsSteps(t *testing.T) {
 	leave("raft/more-faults", false)
 	leave("raft/saturate", true) // its rounds were interleaved with those of paxos, which has none
 	card.Rows[1].Stuck = "a mutex"
-	left, err := r.remaining(plans, own)
+	left, err := r.remaining(t.Context(), plans, own)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,33 +22,32 @@ func LockAgain(ctx context.Context, dir string, show *console.Display) (*os.File
 	return runner.LockDir(ctx, dir, 3*trialproc.GracePeriod, func() { show.Line("waiting for the other nines process in %s to end", dir) })
 }
 
-// input returns nil if the slice is missing.
-func (s *Set) input(slice slicing.Slice) *Input {
-	if at := slices.IndexFunc(s.Inputs, func(in Input) bool { return in.Slice == slice }); at >= 0 {
-		return &s.Inputs[at]
-	}
-	return nil
-}
-
-// ToComplete returns the command that runs a missing slice, or continues one that is among the inputs.
+// ToComplete returns the command that runs a missing slice, or continues one that is among the inputs. A slice in an
+// archive gets another attempt.
 func (s *Set) ToComplete(slice slicing.Slice) []string {
-	switch in := s.input(slice); {
-	case in == nil:
+	in, chosen := s.unfinished[slice]
+	if all := s.Attempts(slice); !chosen && len(all) > 0 {
+		in = all[len(all)-1]
+	}
+	switch {
+	case in.name == "" || in.archive != "":
 		return s.Command(slice)
 	case s.Kind == Run || s.Kind == Series: // this form does not need the scenario's file
-		return resultdir.ResumeWords(in.Command, in.Dir)
+		return resultdir.ResumeWords(in.Command, in.name)
 	default:
-		return append(s.Command(slice), "--out", in.Dir)
+		return append(s.Command(slice), "--out", in.name)
 	}
 }
 
-// Advise prints the commands that complete the first few slices that are missing or did not finish.
+// Advise prints which attempts were used, and the commands that complete the first few slices that are missing or did
+// not finish.
 func (s *Set) Advise(w io.Writer, all []slicerecord.Record) {
+	s.describeAttempts(w)
 	const most = 8
 	lacking := slices.DeleteFunc(slices.Clone(all), func(r slicerecord.Record) bool { return r.Complete })
 	for _, r := range lacking[:min(most, len(lacking))] {
 		state := "did not finish"
-		if s.input(r.Slice) == nil {
+		if len(s.Attempts(r.Slice)) == 0 {
 			state = "is missing"
 		}
 		fmt.Fprintf(w, "warning: slice %s %s; to complete it, run: %s\n", r.Slice, state, shellword.Join(s.ToComplete(r.Slice)...))

@@ -1,16 +1,20 @@
 // Package sliceset finds the slices that nines merge was given, checks that they belong together, and opens the
-// directory that they are merged into. It only reads the slices.
+// directory that they are merged into. It only reads the slices. Those in zip archives, and those with several attempts,
+// are read from temporary copies.
 //
 // The directory of a slice is recognized by the file that describes it, such as manifest.json. That file has the
 // top-level fields "slice", "command" and "started". A series has the last one in each of its runs.
 package sliceset
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,84 +39,141 @@ func (k Kind) noun() string {
 	return map[Kind]string{Run: "a run", Series: "a run of several scenarios", Scorecard: "a scorecard", Search: "a search"}[k]
 }
 
-// An Input is the directory of one slice.
+// An Input is the directory of one attempt at a slice.
 type Input struct {
-	Dir     string        `json:"-"`
+	Dir     string        `json:"-"` // it may be temporary: see [Set.Explain]
 	Kind    Kind          `json:"-"`
 	Slice   slicing.Slice `json:"slice"`
 	Command []string      `json:"command"` // the command that repeats the slice
 	Started time.Time     `json:"started"` // tells two attempts apart; continuing a slice does not change it
+	IsCopy  bool          `json:"-"`       // the previous input is the same attempt; either may have been continued since
+
+	name    string // the path that the user knows, which may lead through archives
+	archive string // the outermost archive that it is in, if any
+	attempt int    // from 1
 }
 
-// maxDepth is how many levels below a given directory slices are looked for.
-const maxDepth = 4
+// given returns the directory or the archive on the user's disk.
+func (in Input) given() string { return cmp.Or(in.archive, in.name) }
 
-// Find returns the slices that are in the given directories or below them. It refuses duplicates, and slices of
-// different kinds or counts. Below a given directory, it ignores results that are not slices, hidden directories and
-// symbolic links.
-func Find(dirs []string) (*Set, error) {
-	var all []Input
-	for _, dir := range dirs {
-		found, err := findIn(dir)
+// Find returns the slices that are in the given directories and zip archives, at any depth. It refuses slices of
+// different kinds or counts. Below a given path, it ignores results that are not slices, hidden files and directories,
+// and symbolic links. The caller must close the set.
+func Find(ctx context.Context, paths []string) (set *Set, err error) {
+	var f finder
+	defer func() {
 		if err != nil {
-			return nil, exit.BadInput(err)
+			f.Close()
+			set, err = nil, exit.BadInput(f.Explain(err))
 		}
-		all = append(all, found...)
+	}()
+	for _, path := range paths {
+		if err := f.findIn(ctx, path); err != nil {
+			return nil, err
+		}
 	}
-	set, err := newSet(all)
-	if err != nil {
-		return nil, exit.BadInput(err)
+	if set, err = newSet(f.found); err != nil {
+		return nil, err
 	}
+	for i, in := range set.Inputs {
+		if in.archive != "" || len(set.Attempts(in.Slice)) == 1 {
+			continue
+		}
+		// Choosing among attempts analyses their trials, which may write summaries.
+		if set.Inputs[i].Dir, err = f.newDir(in.name); err != nil {
+			return nil, err
+		}
+		if err := Copy(ctx, in.Dir, ".", set.Inputs[i].Dir); err != nil {
+			return nil, err
+		}
+	}
+	set.scratch = f.scratch
 	return set, nil
 }
 
-func findIn(dir string) ([]Input, error) {
-	info, err := os.Stat(dir)
-	if err != nil {
-		return nil, err
-	}
-	if !info.IsDir() {
-		return nil, fmt.Errorf("%s is not a directory: name the results directories of the slices, and unpack archives first", dir)
-	}
-	found, err := search(dir, maxDepth)
-	if err != nil || len(found) > 0 {
-		return found, err
-	}
-	if in, _ := readInput(dir); in.Kind != "" { // search has read it without an error
-		return nil, fmt.Errorf("%s is not a slice: name directories that were made with --slice I/N", dir)
-	}
-	return nil, fmt.Errorf("%s contains no slice: name directories that were made with --slice I/N, or one that contains them", dir)
+type finder struct {
+	scratch
+	found []Input
+
+	archive string  // the outermost archive that is being searched, if any
+	room    float64 // how many more bytes it may unpack to
 }
 
-func search(dir string, depth int) (found []Input, err error) {
-	in, err := readInput(dir)
+func (f *finder) findIn(ctx context.Context, path string) error {
+	info, err := os.Stat(path)
+	if err != nil {
+		return err
+	}
+	before := len(f.found)
 	switch {
-	case err != nil:
-		return nil, err
-	case !in.Slice.IsZero() && in.Kind == Series:
+	case info.IsDir():
+		err = f.search(ctx, path)
+	case info.Mode().IsRegular():
+		err = f.searchArchive(ctx, path, info)
+	default:
+		err = fmt.Errorf("%s is neither a directory nor a file: save the archive first", path)
+	}
+	if err != nil || len(f.found) > before {
+		return err
+	}
+	if in, err := readInput(path); err == nil && in.Kind != "" {
+		return fmt.Errorf("%s is not a slice: name directories that were made with --slice I/N", path)
+	}
+	return fmt.Errorf("%s contains no slice: name directories that were made with --slice I/N, or directories or zip archives "+
+		"that contain them; unpack other archives first", path)
+}
+
+func (f *finder) search(ctx context.Context, dir string) error {
+	in, err := readInput(dir)
+	if err == nil && !in.Slice.IsZero() && in.Kind == Series {
 		in.Started, err = startOfSeries(dir)
-		return []Input{in}, err
+	}
+	switch {
+	case ctx.Err() != nil:
+		return exit.ErrInterrupted
+	case err != nil:
+		return err
 	case !in.Slice.IsZero():
-		return []Input{in}, nil
-	case in.Kind != "" || depth == 0:
-		return nil, nil
+		in.name, in.archive = f.reword(dir), f.archive
+		f.found = append(f.found, in)
+		return nil
+	case in.Kind != "":
+		return nil
 	}
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return nil, err
+		return err
 	}
+	// Only root may read lost+found on a volume, and macOS puts the attributes of a zip's files in __MACOSX.
+	ignored := []string{"lost+found", "__MACOSX"}
 	for _, e := range entries {
-		isHidden := strings.HasPrefix(e.Name(), ".") || e.Name() == "lost+found" // only root may read that of a volume
-		if !e.IsDir() || isHidden {
-			continue
+		switch path := filepath.Join(dir, e.Name()); {
+		case strings.HasPrefix(e.Name(), ".") || slices.Contains(ignored, e.Name()):
+		case e.IsDir():
+			err = f.search(ctx, path)
+		case e.Type().IsRegular() && strings.EqualFold(filepath.Ext(path), ".zip"):
+			var info fs.FileInfo
+			if info, err = e.Info(); err == nil {
+				err = f.searchArchive(ctx, path, info)
+			}
 		}
-		below, err := search(filepath.Join(dir, e.Name()), depth-1)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		found = append(found, below...)
 	}
-	return found, nil
+	return nil
+}
+
+func (f *finder) searchArchive(ctx context.Context, path string, info fs.FileInfo) error {
+	if f.archive == "" {
+		f.archive, f.room = path, mostExpansion*float64(info.Size())
+		defer func() { f.archive = "" }()
+	}
+	dir, err := f.unpack(ctx, path, &f.room)
+	if err != nil {
+		return err
+	}
+	return f.search(ctx, dir)
 }
 
 // readInput returns an Input without a kind if dir is not a results directory.

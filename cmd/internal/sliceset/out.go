@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"nines/cmd/internal/exit"
@@ -20,15 +21,17 @@ import (
 const MarkerFile = "merge.json"
 
 type marker struct {
-	Schema int       `json:"schema"`
-	Of     string    `json:"of"` // the digest of what the slices have in common
-	Slices []attempt `json:"slices"`
+	Schema int    `json:"schema"`
+	Of     string `json:"of"` // the digest of what the slices have in common
+	Slices []held `json:"slices"`
 }
 
-// An attempt is one execution of a slice, including its continuations.
-type attempt struct {
+// A held is an attempt that was merged: one execution of a slice, including its continuations.
+type held struct {
 	Slice   slicing.Slice `json:"slice"`
 	Started time.Time     `json:"started"`
+	From    string        `json:"from,omitempty"`
+	use
 }
 
 // An Out is the locked directory that slices are merged into.
@@ -41,7 +44,7 @@ type Out struct {
 func (o *Out) Close() { _ = o.lock.Close() }
 
 // OpenOut creates and locks the directory for the merged results. An empty dir selects a new directory below results.
-// An existing directory must be empty, or hold an earlier merge of some of the same slices. The caller replaces the
+// An existing directory must be empty, or hold an earlier merge of some of the same attempts. The caller replaces the
 // files that it wrote then, and leaves any others.
 func (s *Set) OpenOut(ctx context.Context, dir string) (*Out, error) {
 	if dir == "" {
@@ -69,7 +72,7 @@ func (s *Set) OpenOut(ctx context.Context, dir string) (*Out, error) {
 func (s *Set) mark(dir string) error {
 	now := marker{Schema: results.Schema, Of: s.digest()}
 	for _, in := range s.Inputs {
-		now.Slices = append(now.Slices, attempt{in.Slice, in.Started})
+		now.Slices = append(now.Slices, held{in.Slice, in.Started, in.name, s.uses[in.Dir]})
 	}
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -88,12 +91,13 @@ func (s *Set) mark(dir string) error {
 	case earlier.Of != now.Of:
 		return fmt.Errorf("%s holds the merged slices of another run: choose a new directory", dir)
 	}
-	for _, held := range earlier.Slices {
-		switch in := s.input(held.Slice); {
-		case in == nil:
-			return fmt.Errorf("%s holds slice %s, which would be lost: name all slices again, or choose a new directory", dir, held.Slice)
-		case !in.Started.Equal(held.Started):
-			return fmt.Errorf("%s holds slice %s from another attempt than %s, and its results would be lost: choose a new directory", dir, held.Slice, in.Dir)
+	for _, h := range earlier.Slices {
+		switch all := s.Attempts(h.Slice); {
+		case len(all) == 0:
+			return fmt.Errorf("%s holds slice %s, which would be lost: name all slices again, or choose a new directory", dir, h.Slice)
+		case !slices.ContainsFunc(all, func(in Input) bool { return in.Started.Equal(h.Started) }):
+			return fmt.Errorf("%s holds slice %s from another attempt than %s, and its results would be lost: "+
+				"name both attempts, or choose a new directory", dir, h.Slice, all[0].name)
 		}
 	}
 	return results.WriteJSON(path, now)
@@ -106,14 +110,14 @@ func (s *Set) CheckOutside(path string) error {
 		return err
 	}
 	for _, in := range s.Inputs {
-		slice, err := resolve(in.Dir)
+		slice, err := resolve(in.given())
 		switch {
 		case err != nil:
 			return err
 		case contains(slice, resolved):
-			return fmt.Errorf("%s would change the slice in %s: choose a path outside the slices", path, in.Dir)
+			return fmt.Errorf("%s would change the slice in %s: choose a path outside the slices", path, in.name)
 		case contains(resolved, slice):
-			return fmt.Errorf("%s contains the slice %s: choose a new directory, such as %s", path, in.Dir, filepath.Join(path, "merged"))
+			return fmt.Errorf("%s contains the slice %s: choose a new directory, such as %s", path, in.name, filepath.Join(path, "merged"))
 		}
 	}
 	return nil

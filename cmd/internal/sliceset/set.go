@@ -22,16 +22,23 @@ import (
 type Set struct {
 	Kind   Kind
 	Count  int     // the number of slices that the work was divided into
-	Inputs []Input // at least one, by ascending index
+	Inputs []Input // at least one, by ascending index and then by attempt
 
 	identity []Property // what [Set.Require] has found to be equal in all inputs
+
+	scratch
+	uses       map[string]use          // what [Set.Choose] has decided, by directory
+	unfinished map[slicing.Slice]Input // the attempts that it has chosen for a piece that they have not finished
 }
 
 func newSet(all []Input) (*Set, error) {
 	if len(all) == 0 {
 		return nil, errors.New("name the directories of the slices")
 	}
-	slices.SortStableFunc(all, func(a, b Input) int { return cmp.Compare(a.Slice.Index, b.Slice.Index) })
+	slices.SortFunc(all, func(a, b Input) int { // the order of the arguments must not matter
+		return cmp.Or(cmp.Compare(a.Slice.Index, b.Slice.Index), a.Started.Compare(b.Started), cmp.Compare(a.name, b.name))
+	})
+	all = slices.CompactFunc(all, func(a, b Input) bool { return a.name == b.name })
 	first := all[0]
 	for _, in := range all {
 		if in.Kind != first.Kind {
@@ -41,25 +48,17 @@ func newSet(all []Input) (*Set, error) {
 			return nil, fmt.Errorf("%s is slice %s, and %s is slice %s: all slices must have the same N in --slice I/N", first.Dir, first.Slice, in.Dir, in.Slice)
 		}
 	}
-	for i, in := range all[1:] {
-		if previous := all[i]; in.Slice == previous.Slice {
-			return nil, fmt.Errorf("%s and %s are both slice %s, and duplicate trials cannot be merged: leave one out", previous.Dir, in.Dir, in.Slice)
+	for i := range all {
+		switch in := &all[i]; {
+		case i == 0 || in.Slice != all[i-1].Slice:
+			in.attempt = 1
+		case in.Started.Equal(all[i-1].Started):
+			in.attempt, in.IsCopy = all[i-1].attempt, true
+		default:
+			in.attempt = all[i-1].attempt + 1
 		}
 	}
-	return &Set{Kind: first.Kind, Count: first.Slice.Count, Inputs: all}, nil
-}
-
-// Missing returns the slices that are not among the inputs.
-func (s *Set) Missing() (missing []slicing.Slice) {
-	next := 0
-	for index := 1; index <= s.Count; index++ {
-		if next < len(s.Inputs) && s.Inputs[next].Slice.Index == index {
-			next++
-			continue
-		}
-		missing = append(missing, slicing.Slice{Index: index, Count: s.Count})
-	}
-	return missing
+	return &Set{Kind: first.Kind, Count: first.Slice.Count, Inputs: all, uses: map[string]use{}, unfinished: map[slicing.Slice]Input{}}, nil
 }
 
 // Command returns the command that runs a slice, or the whole work for the zero slice.

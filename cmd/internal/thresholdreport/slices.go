@@ -5,9 +5,12 @@ import (
 	"path/filepath"
 	"slices"
 
+	"nines/analysis"
 	"nines/analysis/compare"
 	"nines/analysis/threshold"
+	"nines/cmd/internal/attempt"
 	"nines/cmd/internal/resultdir"
+	"nines/results"
 )
 
 // Defer makes the checks those of a slice, whose trials cannot decide a threshold. Call it before [Checks.Prepare].
@@ -38,6 +41,31 @@ func (c *Checks) deferredCases() (cases []testCase) {
 		cases = append(cases, testCase{Name: text, Skipped: newMessage("not evaluated for one slice: nines merge evaluates it")})
 	}
 	return cases
+}
+
+// Breaches returns the thresholds of the prepared run in dir that some of its trials breach by themselves. It also
+// does so for a slice, and may be called concurrently.
+func (c *Checks) Breaches(dir string, trials []analysis.Summary) (b attempt.Breaches) {
+	if c == nil || len(trials) == 0 {
+		return b
+	}
+	fails := func(r threshold.Result) bool { return r.Status == threshold.Fail }
+	for _, r := range c.runs {
+		if r.name != filepath.Base(dir) && len(c.runs) > 1 {
+			continue
+		}
+		for _, t := range r.checks {
+			switch {
+			case t.UsesBaseline() && r.baseline.Trials == nil: // a slice need not have it
+			case !slices.ContainsFunc(t.Evaluate(trials, r.baseline.Summaries()), fails):
+			case t.Pools():
+				b.Pooled = append(b.Pooled, t.String())
+			default:
+				b.Certain = append(b.Certain, t.String())
+			}
+		}
+	}
+	return b
 }
 
 // Doubt applies to the results so far of a run, if it has gaps. No threshold passes then, and one fails only if the
