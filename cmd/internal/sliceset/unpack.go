@@ -10,18 +10,24 @@ import (
 	"strings"
 
 	"nines/cmd/internal/capacity"
+	"nines/internal/base/reaper"
 )
 
-// A scratch is a temporary directory for unpacked archives and for copies of slices. It is created on first use.
+// A scratch is a temporary directory for unpacked archives and for copies of slices. It is created on first use, and
+// removed even if nines is killed.
 type scratch struct {
-	dir   string
-	names []string // each subdirectory, followed by what the user knows it as
+	dir        string
+	stopReaper func()
+	names      []string // each subdirectory, followed by what the user knows it as
 }
 
 // newDir returns an unused path that stands for the given name.
 func (s *scratch) newDir(name string) (dir string, err error) {
 	if s.dir == "" {
 		if s.dir, err = os.MkdirTemp("", "nines-merge-"); err != nil {
+			return "", err
+		}
+		if s.stopReaper, err = reaper.Start(s.dir); err != nil {
 			return "", err
 		}
 	}
@@ -50,7 +56,12 @@ func (e rewordedError) Error() string { return e.text }
 func (e rewordedError) Unwrap() error { return e.cause }
 
 // Close removes the temporary files.
-func (s *scratch) Close() { _ = os.RemoveAll(s.dir) }
+func (s *scratch) Close() {
+	_ = os.RemoveAll(s.dir)
+	if s.stopReaper != nil {
+		s.stopReaper()
+	}
+}
 
 // An archive may unpack to mostExpansion times its size, with all archives inside it. Results expand about tenfold.
 // Each entry costs a block of the disk, which also ends an archive that contains itself.

@@ -15,6 +15,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"nines/internal/base/reaper"
 )
 
 // A Root holds a directory for each node of a cluster.
@@ -37,7 +39,7 @@ func New(parent string) (*Root, error) {
 	if err != nil {
 		return nil, err
 	}
-	stop, err := startReaper(path)
+	stop, err := reaper.Start(path)
 	if err != nil {
 		return nil, errors.Join(err, os.Remove(path))
 	}

@@ -1,6 +1,6 @@
 //go:build unix
 
-package nodedirs
+package reaper
 
 import (
 	"errors"
@@ -11,8 +11,8 @@ import (
 	"syscall"
 )
 
-// startReaper starts a shell that removes a directory when its input ends, as it does even if this process gets SIGKILL.
-func startReaper(dir string) (stop func(), err error) {
+// Start starts a shell that removes a directory when its input ends, as it does even if this process gets SIGKILL.
+func Start(dir string) (stop func(), err error) {
 	cmd := exec.Command("/bin/sh", "-c", `trap '' HUP INT TERM; read -r done || rm -rf -- "$1"`, "nines-reaper", dir)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that it survives a signal to the group
 	input, err := cmd.StdinPipe()

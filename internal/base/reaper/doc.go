@@ -1,0 +1,2 @@
+// Package reaper removes a temporary directory if this process is killed.
+package reaper
