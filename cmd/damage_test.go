@@ -12,10 +12,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"nines/analysis/threshold"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/resultdir"
 	"nines/internal/test/testenv"
 	"nines/results"
 )
@@ -107,6 +109,9 @@ func (g gate) run(t *testing.T, dir string) (v verdict) {
 		args = append(args, "--junit", junit)
 	}
 	out, errs, code := nines(t, args...)
+	if out == "" { // only the error can name the damage, after any warnings about the thresholds
+		errs = errs[max(0, strings.LastIndex(errs, "nines: ")):]
+	}
 	if v.code, v.output = code, out+errs; g.thresholds != nil {
 		for name, outcome := range junitOutcomes(t, junit) {
 			if outcome == "passed" && strings.ContainsAny(name, "<>") {
@@ -231,6 +236,19 @@ func TestDamageNeverPasses(t *testing.T) {
 		exitsWith(t, exit.Breached, "merge", inputs, "--out", whole)
 		merge := func(dir string) []string { return []string{"merge", dir, "--out", t.TempDir()} }
 		wantNoFalsePass(t, inputs, anyWay, gate{"merge", merge, onEveryMetric(t, whole, bounds...)})
+	})
+	t.Run("a slice whose second attempt passes", func(t *testing.T) {
+		inputs := t.TempDir()
+		for _, attempt := range []string{"first", "second"} {
+			exitsWith(t, exit.OK, append(failover, "--repeat", "1", "--slice", "1/1", "--out", filepath.Join(inputs, attempt))...)
+		}
+		first := filepath.Join(inputs, "first")
+		editFacts(t, resultdir.TrialPath(first, "raft-1"), func(f *results.Facts) { f.Deadline = time.Microsecond })
+		merge := func(dir string) []string {
+			return []string{"merge", dir, filepath.Join(inputs, "second"), "--out", t.TempDir()}
+		}
+		exitsWith(t, exit.Breached, append(merge(first), "--threshold", "success_ratio > 1%")...)
+		wantNoFalsePass(t, first, anyWay, gate{"merge", merge, []string{"success_ratio > 1%", "throughput > 1"}})
 	})
 	t.Run("claims", func(t *testing.T) {
 		dir := t.TempDir()

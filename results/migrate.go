@@ -45,7 +45,7 @@ func (f *Facts) inferFromNames() {
 	}
 	// The configuration of an existing cluster is unknown. A system file may have any name, and cites no source.
 	fromFile := g.Survives != "" && g.Source == ""
-	if !g.Design.Quorum.Declared() && !g.Design.PrimaryAlone && !fromFile && f.startedCluster() {
+	if !g.Design.Quorum.Declared() && !g.Design.PrimaryAlone && !fromFile && f.Host != Endpoints {
 		g.Design.Quorum = UndeclaredQuorum(f.Adapter, f.Settings)
 	}
 	for _, v := range f.Variant {
@@ -55,8 +55,6 @@ func (f *Facts) inferFromNames() {
 		}
 	}
 }
-
-func (f *Facts) startedCluster() bool { return f.Host != Endpoints && f.Elsewhere == nil }
 
 // UndeclaredQuorum returns the quorum of a built-in system of the releases that recorded none.
 func UndeclaredQuorum(adapter string, settings map[string]string) quorum.Rule {
@@ -78,7 +76,7 @@ func UndeclaredQuorum(adapter string, settings map[string]string) quorum.Rule {
 
 // inferFromRun fills in what schema 1 stated only in the manifest of the run in dir.
 func (f *Facts) inferFromRun(dir string) {
-	lacksScenario := f.Scenario == nil && f.startedCluster()
+	lacksScenario := f.Scenario == nil && f.Host != Endpoints
 	if f.Machine != (recordvalues.Machine{}) && !lacksScenario {
 		return
 	}

@@ -22,6 +22,8 @@ func (o Options) Validate() error {
 
 // A Projection is the projected year of one system. Times are in seconds.
 type Projection struct {
+	Incomplete string `json:"incomplete,omitempty"` // see [Options]
+
 	System   string `json:"system"`
 	Nodes    int    `json:"nodes"`
 	Modelled bool   `json:"modelled"`
@@ -50,8 +52,6 @@ type Projection struct {
 	// SLOResult compares the range with the downtime that the SLO allows. It is never [SLOMet] if an outage
 	// had not ended when last seen, if its fault has no rate, or if the SLO was missed without any fault.
 	SLOResult SLOResult `json:"slo_result"`
-	// Incomplete is that of the [Options].
-	Incomplete string `json:"incomplete,omitempty"`
 	// Warnings say where an assumption stands in for a measured outage, and which input is probably wrong.
 	Warnings []string `json:"warnings,omitempty"`
 	// MostNines and LeastNines are the downtime range From to To, expressed as nines of availability.

@@ -2,6 +2,8 @@
 // rules of this build, and agree on what it lacks.
 //
 // The records of the trials are the format, and package results migrates them. A summary.json is only a cache.
+//
+// This package is an implementation detail of nines.
 package stored
 
 import (

@@ -9,11 +9,15 @@ import (
 	"testing"
 	"time"
 
+	"go.uber.org/goleak"
+
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/stored"
 	"nines/results"
 )
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // recorded returns a results directory with the trials, and the directory of the last.
 func recorded(t *testing.T, trials ...record.Input) (run, last string) {

@@ -1,11 +1,13 @@
 package resultdir
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 
+	"nines/analysis/stored"
 	"nines/cmd/internal/exit"
 	"nines/internal/base/text"
 	"nines/results"
@@ -52,7 +54,9 @@ func LocateTrial(path, name string) (dir string, err error) {
 	case len(names) == 1 && len(run.Manifest().Trials) == 1: // otherwise it would pass for the whole run
 		return run.TrialDirs()[0], nil
 	case len(names) == 0:
-		return "", exit.BadInput(fmt.Errorf("%s has no complete trial", path))
+		stored.FindGaps(run, nil)
+		m := run.Manifest()
+		return "", exit.BadInput(errors.Join(fmt.Errorf("%s has no complete trial", path), m.Damage()))
 	}
 	return "", exit.BadInput(fmt.Errorf("%s has %d trials: name one, such as %s", path, len(run.Manifest().Trials), run.TrialDirs()[0]))
 }

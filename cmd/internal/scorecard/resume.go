@@ -47,9 +47,14 @@ func (r *scoreRun) remaining(ctx context.Context, plans []systemPlan, groups []*
 	return left, estimate(left)
 }
 
+// hasEnded reports whether a step has ended, and still has its results.
 func hasEnded(stepDir string) bool {
 	run, err := stored.Open(context.Background(), stepDir)
-	return err == nil && run.Manifest().Ended != nil && run.Manifest().Gaps == nil
+	if err != nil {
+		return false
+	}
+	m := run.Manifest()
+	return m.Ended != nil && m.Damage() == nil
 }
 
 // replacedDir is where the directory of a system keeps the steps that were run again.
