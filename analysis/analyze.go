@@ -37,7 +37,7 @@ import (
 // A trial's load is its Main operations that were due in the measured period, [0, Duration) from the
 // base instant. Counts, ratios and percentiles cover all of them, whenever they completed. Rates cover
 // the completions within the measured period, whenever they were due, so that an overloaded system gets
-// no credit for responses after the end.
+// no credit for responses after the end. In a later part of a trial, they all begin at [Summary].LeadIn.
 func Analyze(in Input, opts Options) Summary {
 	trial := record.New(in)
 	indexed := ahead(trial, func() *record.Load { return record.NewLoad(trial) })
@@ -56,6 +56,7 @@ func Analyze(in Input, opts Options) Summary {
 	s := Summary{
 		Schema:    results.Schema,
 		Facts:     withoutNames(trial.Facts),
+		LeadIn:    number.Millis(trial.LeadIn.End),
 		Counts:    load.Counts(),
 		Responses: load.Responses(),
 		BinMS:     number.Millis(load.TimelineBin),
@@ -77,7 +78,7 @@ func Analyze(in Input, opts Options) Summary {
 	if events := fates.WatchEvents; events != nil {
 		s.Watchers = downtime.OfWatchers(load, events.History, s.Episodes)
 	}
-	s.setValidity(validity.Of(load, s.measured()))
+	s.setValidity(validity.Of(load, s.measured(load)))
 	return s
 }
 
@@ -225,9 +226,9 @@ func (s *Summary) setRedundancy(r redundancy.Result) {
 }
 
 // measured returns what the validity checks examine.
-func (s *Summary) measured() *validity.Measured {
+func (s *Summary) measured(load *record.Load) *validity.Measured {
 	m := &validity.Measured{
-		Counts:      s.Counts,
+		Counts:      load.CountsWithLeadIn(),
 		Response:    s.Response,
 		Lag:         s.Lag,
 		Independent: s.Independent,

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/availability"
+	"nines/analysis/internal/number"
 	"nines/analysis/internal/verdict"
 	"nines/results"
 )
@@ -109,6 +110,9 @@ type Summary struct {
 
 	Watchers *Watchers `json:"watchers,omitempty"` // set for the workload watchers
 
+	// LeadIn is the time that a later part of a trial repeats before its first episode. The counts, rates, ratios and
+	// percentiles of its requests leave that time out.
+	LeadIn MS `json:"lead_in_ms,omitzero"`
 	// AllParts is set in the last part of a trial that ran in several. The other fields cover only their own part.
 	AllParts *AllParts `json:"all_parts,omitempty"`
 
@@ -117,6 +121,9 @@ type Summary struct {
 	// InvalidMetrics are the columns of summary.csv that a failed gate could have changed.
 	InvalidMetrics []string `json:"invalid_metrics,omitempty"`
 }
+
+// Period is the length of the measured period without the lead-in, which is what a part adds to its trial.
+func (s *Summary) Period() time.Duration { return s.Facts.Duration - number.Duration(s.LeadIn) }
 
 // WorstAt returns the worst window of a length. ok is false if there is none.
 func WorstAt(list []Worst, length time.Duration) (w Worst, ok bool) {

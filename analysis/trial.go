@@ -46,7 +46,7 @@ func Trial(dir string, opts Options) (Summary, error) {
 // byKind returns the workload's operations by kind, for the histograms.
 func byKind(in Input) []results.Tagged {
 	var out []results.Tagged
-	load := record.Select(&in, func(s *bench.Sample) bool { return s.Class == bench.Main }).DueIn(0, in.Facts.Duration)
+	load := record.CountedRequests(&in)
 	for kind := bench.Read; kind <= bench.Transact; kind++ {
 		ops := load.Where(func(s *bench.Sample) bool { return s.Kind == kind })
 		tagged := results.Tagged{Tag: kind.String(), OK: make([]results.Timed, 0, ops.Len())}

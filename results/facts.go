@@ -258,6 +258,8 @@ type Episodes struct {
 	Part    int `json:"part"`    // number of this part, from 1
 	First   int `json:"first"`   // number of episodes in earlier parts
 	Left    int `json:"left"`    // episodes left for the next part; 0 if this is the last
+
+	Delay time.Duration `json:"delay_ns,omitempty"` // the random part of the time before this part's first episode
 }
 
 // A Variable is a scenario field that varies between the trials of a run, with its value in one trial.

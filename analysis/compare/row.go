@@ -46,12 +46,6 @@ func (c *Comparison) row(m *Metric, a, b *Side, sets testSet) (Row, bool) {
 		c.note("", "Costs per request are not compared: %s.", criterion.MixedCosts)
 		r.clearComparison()
 	}
-	flattersB := r.direction == Better && criterion.FlatteredByParts(declared, b.all, a.all)
-	flattersA := r.direction == Worse && criterion.FlatteredByParts(declared, a.all, b.all)
-	if flattersA || flattersB {
-		c.note("", "Means over the whole trial are not compared: %s.", criterion.OnlyOneSideInParts)
-		r.clearComparison()
-	}
 	return r, true
 }
 

@@ -39,6 +39,8 @@ func TestThresholdsJudgeAllPartsOfATrial(t *testing.T) {
 		"write_downtime < 1.5s":    {threshold.Pass, threshold.Inconclusive},
 		"leader_changes <= 4":      {threshold.Fail, threshold.Inconclusive},
 		"failed_requests < 500":    {threshold.Fail, threshold.Inconclusive},
+		"error_rate < 7%":          {threshold.Fail, threshold.Fail},
+		"write_availability > 93%": {threshold.Fail, threshold.Fail},
 		"requests > 5000":          {threshold.Pass, threshold.Inconclusive},
 		"median(gap_total) < 3.5s": {threshold.Pass, threshold.Inconclusive},
 	} {
@@ -85,21 +87,23 @@ func undividedOutages(repeats int, period time.Duration) (all []analysis.Summary
 	return all
 }
 
-// Each part repeats the time before the first fault, so the same outages are a smaller share of the trial.
-func TestPartsDoNotWinAComparisonOfMeans(t *testing.T) {
+// Only the outages and the time between them decide a comparison, whichever side ran in parts.
+func TestPartsCompareLikeAnUndividedTrial(t *testing.T) {
 	const repeats = 6
 	divided := threeOutages(t, repeats)
-	shorter, longer := undividedOutages(repeats, 9*time.Second), undividedOutages(repeats, 18*time.Second)
+	shorter, same, longer := undividedOutages(repeats, 9*time.Second), undividedOutages(repeats, 12*time.Second), undividedOutages(repeats, 18*time.Second)
 	for name, c := range map[string]struct {
 		a, b []analysis.Summary
 		says compare.Says
 		want threshold.Status
 	}{
-		"the parts look better":       {shorter, divided, compare.Nothing, threshold.Inconclusive},
-		"their baseline looks better": {divided, shorter, compare.Nothing, threshold.Inconclusive},
-		"the parts are worse":         {longer, divided, compare.Worse, threshold.Fail},
-		"their baseline is worse":     {divided, longer, compare.Better, threshold.Pass},
-		"neither side has parts":      {longer, shorter, compare.Worse, threshold.Fail},
+		"the parts are equal":      {same, divided, compare.Nothing, threshold.Pass},
+		"their baseline is equal":  {divided, same, compare.Nothing, threshold.Pass},
+		"the parts are better":     {shorter, divided, compare.Better, threshold.Pass},
+		"their baseline is better": {divided, shorter, compare.Worse, threshold.Fail},
+		"the parts are worse":      {longer, divided, compare.Worse, threshold.Fail},
+		"their baseline is worse":  {divided, longer, compare.Better, threshold.Pass},
+		"neither side has parts":   {longer, shorter, compare.Worse, threshold.Fail},
 	} {
 		th, err := threshold.Parse("error_rate < baseline + 0.5pp")
 		if err != nil {
@@ -110,6 +114,16 @@ func TestPartsDoNotWinAComparisonOfMeans(t *testing.T) {
 		}
 		if got := rowOf(t, compareRuns(t, c.a, c.b), "success_ratio").Says; got != c.says {
 			t.Errorf("%s: the comparison says %q, want %q", name, got, c.says)
+		}
+	}
+}
+
+// Each part has an outage of 1 s in 12 s, at 200 requests per second.
+func TestRowsOfPartsLeaveOutTheLeadIn(t *testing.T) {
+	for _, part := range threeOutages(t, 1) {
+		row := analysis.Row(&part)
+		if row.Due != 2400 || row.OK != 2200 || row.SuccessRatio != 11.0/12 || row.Throughput != 2200.0/12 {
+			t.Errorf("%s: %d of %d requests, %v good, %v per second", row.Trial, row.OK, row.Due, row.SuccessRatio, row.Throughput)
 		}
 	}
 }

@@ -108,6 +108,7 @@ func (t *trial) runFaults(ctx context.Context) (err error) {
 		return err
 	}
 	cfg.Health, cfg.First, cfg.Episode, cfg.Serves = t.health, f.Episodes.First, t.Episode, t.health.serves
+	f.Episodes.Delay = t.Faults[0].Phase(f.Seed, 0, cfg.First)
 	moved := false
 	cfg.Spent = func() bool {
 		moved = t.Continued && t.leaderMoved()

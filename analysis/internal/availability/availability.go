@@ -43,14 +43,14 @@ func Of(load *record.Load, probed map[bench.Kind]downtime.Stream, cutoff time.Du
 	r := Result{
 		SuccessRatio:         number.Ratio(float64(counts.Good), float64(counts.Due)),
 		IntervalAvailability: withinSLO,
-		UserUptime:           userUptime(stretches),
+		UserUptime:           userUptime(stretches, t.LeadIn.End),
 		Windows:              t.windows(ops, stretches),
 		Shares:               t.shares(),
 		Alerts:               t.alerts(ops),
 		ByKind:               t.byKind(probed, cutoff),
 	}
 	r.SuccessRange, r.SuccessBy = t.successInterval()
-	r.Downtime = equivalentDowntime(r.SuccessRatio, t.LoadEnd())
+	r.Downtime = equivalentDowntime(r.SuccessRatio, t.LoadEnd()-t.LeadIn.End)
 	r.DowntimeYear = equivalentDowntime(r.SuccessRatio, year)
 	if t.Facts.OmitsFailures() || t.ClientFailed() {
 		return r.withoutRatios()
@@ -78,7 +78,7 @@ func (t *trial) windows(ops sums, stretches iter.Seq[userStretch]) Windows {
 func (t *trial) totals() (ops sums, withinSLO float64) {
 	exact := t.Exact()
 	if exact == nil {
-		return t.requestSums(t.Grid(), t.Requests), t.intervalAvailability(t.Requests)
+		return t.requestSums(t.Grid(), t.Requests), t.intervalAvailability(t.Counted)
 	}
 	good := make([]int64, len(exact.Grid)+1)
 	total := make([]int64, len(exact.Grid)+1)

@@ -51,11 +51,12 @@ func (t *trial) byKind(probed map[bench.Kind]downtime.Stream, cutoff time.Durati
 
 // loadOf returns the metrics of the workload's operations of one kind.
 func (t *trial) loadOf(kind bench.Kind, cutoff time.Duration) KindOut {
-	ops := t.Requests.Where(func(s *bench.Sample) bool { return record.AvailabilityKind(s) == kind })
+	ofKind := func(s *bench.Sample) bool { return record.AvailabilityKind(s) == kind }
+	ops := t.Counted.Where(ofKind)
 	c := record.CountsOf(ops, t.Facts.Deadline)
 	k := KindOut{Kind: kind.String(), Due: c.Due, Good: c.Good, SuccessRatio: number.Ratio(float64(c.Good), float64(c.Due)),
-		IntervalAvailability: t.intervalAvailability(ops), UserUptime: userUptime(t.stretches(ops, cutoff))}
-	k.Downtime = equivalentDowntime(k.SuccessRatio, t.LoadEnd())
+		IntervalAvailability: t.intervalAvailability(ops), UserUptime: userUptime(t.stretches(t.Requests.Where(ofKind), cutoff), t.LeadIn.End)}
+	k.Downtime = equivalentDowntime(k.SuccessRatio, t.LoadEnd()-t.LeadIn.End)
 	return k
 }
 

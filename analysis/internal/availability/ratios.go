@@ -89,13 +89,14 @@ func (t *trial) stretches(ops record.Ops, cutoff time.Duration) iter.Seq[userStr
 }
 
 // userUptime returns up / (up + down), as defined by Hauer et al., "Meaningful availability", NSDI 2020,
-// section 4. It is NaN if no user sent two requests.
-func userUptime(stretches iter.Seq[userStretch]) float64 {
+// section 4. It covers the time since from, and is NaN if no user sent two requests.
+func userUptime(stretches iter.Seq[userStretch], from time.Duration) float64 {
 	var up, all float64
 	for s := range stretches {
-		all += (s.to - s.from).Seconds()
+		length := max(0, s.to-max(s.from, from)).Seconds()
+		all += length
 		if s.up {
-			up += (s.to - s.from).Seconds()
+			up += length
 		}
 	}
 	return number.Ratio(up, all)
@@ -109,7 +110,7 @@ func userUptime(stretches iter.Seq[userStretch]) float64 {
 func (t *trial) successInterval() (r number.Range, by string) {
 	b := t.Grid()
 	b.Bin = max(b.Bin, t.TimelineBin)
-	ops := t.requestSums(b, t.Requests)
+	ops := t.requestSums(b, t.Counted)
 	n := ops.Count()
 	if n == 0 || ops.total[n] == 0 {
 		return number.NoRange, ""

@@ -130,7 +130,7 @@ func TestSuccessInterval(t *testing.T) {
 
 func uptimeOf(in record.Input, cutoff time.Duration) float64 {
 	tr := newTrial(in)
-	return userUptime(tr.stretches(tr.Requests, cutoff))
+	return userUptime(tr.stretches(tr.Requests, cutoff), 0)
 }
 
 func intervalsUp(in record.Input) float64 {

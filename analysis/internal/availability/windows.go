@@ -181,29 +181,29 @@ func (d binSpreader) bins(bin time.Duration) []int64 {
 func (t *trial) shares() []Share {
 	b := t.Grid()
 	var out []Share
-	add := func(s Share, ops record.Ops) {
-		counts := record.CountsOf(ops, t.Facts.Deadline)
+	add := func(s Share, among record.Ops, member func(*bench.Sample) bool) {
+		counts := record.CountsOf(among.Where(member), t.Facts.Deadline)
 		s.Due = counts.Due
 		s.Good = counts.Good
 		if s.Due == 0 {
 			return
 		}
 		s.Ratio = float64(s.Good) / float64(s.Due)
-		if s.Phase == "" {
-			s.Worst = t.requestSums(b, ops).curve(tableLengths)
+		if s.Phase == "" { // without the lead-in, a window that overlaps it would have too few requests
+			s.Worst = t.requestSums(b, t.Requests.Where(member)).curve(tableLengths)
 		}
 		out = append(out, s)
 	}
 	for kind := bench.Read; kind <= bench.Transact; kind++ {
-		add(Share{Kind: kind.String()}, t.Requests.Where(func(s *bench.Sample) bool { return s.Kind == kind }))
+		add(Share{Kind: kind.String()}, t.Counted, func(s *bench.Sample) bool { return s.Kind == kind })
 	}
 	for n, node := range t.AddressedNodes() {
-		add(Share{Node: node}, t.Requests.Where(func(s *bench.Sample) bool { return t.SentTo(s, n) }))
+		add(Share{Node: node}, t.Counted, func(s *bench.Sample) bool { return t.SentTo(s, n) })
 	}
 	for _, f := range t.Spans {
 		phase := fmt.Sprintf("during %d %s", f.Index+1, f.Fault)
 		for n, node := range t.AddressedNodes() {
-			add(Share{Node: node, Phase: phase}, t.DueIn(f.Start, f.End).Where(func(s *bench.Sample) bool { return t.SentTo(s, n) }))
+			add(Share{Node: node, Phase: phase}, t.DueIn(f.Start, f.End), func(s *bench.Sample) bool { return t.SentTo(s, n) })
 		}
 	}
 	return out

@@ -149,7 +149,7 @@ func TestWindowsOfAnyHistory(t *testing.T) {
 		}
 		stretches := tr.stretches(tr.Requests, 0)
 		users := userTimeSums(b, stretches).curve(nil)
-		if up := userUptime(stretches); math.IsNaN(up) != (len(users) == 0) || len(users) > 0 && math.Abs(users[0].Ratio-up) > 1e-9 {
+		if up := userUptime(stretches, 0); math.IsNaN(up) != (len(users) == 0) || len(users) > 0 && math.Abs(users[0].Ratio-up) > 1e-9 {
 			t.Fatalf("users' whole period %+v, user-uptime %v", users, up)
 		}
 		// Summing reads and writes separately and merging them equals summing all operations.

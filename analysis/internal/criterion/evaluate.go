@@ -127,7 +127,6 @@ func (c *Criterion) finish(r Result, subject string, from ...*group) Result {
 		}
 	}
 	doubtMissingParts(&r, from)
-	c.doubtUnequalParts(&r, from)
 	c.doubtGuesses(&r, from)
 	c.doubtMixedCosts(&r, from)
 	r.Detail += c.unequalMachines(from)

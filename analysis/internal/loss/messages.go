@@ -168,7 +168,7 @@ func (t *Fates) anomaliesByFault() []Messages {
 func (t *Fates) endToEnd() *speed.Quantiles {
 	latencies := make([]time.Duration, 0, t.Messages.Delivered)
 	for a := range t.Messages.Arrivals {
-		if a.Due >= 0 && a.Due < t.End {
+		if a.Due >= t.LeadIn.End && a.Due < t.End {
 			latencies = append(latencies, a.Latency)
 		}
 	}

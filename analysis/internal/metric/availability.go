@@ -61,7 +61,7 @@ func (x Sample) AsAvailability(s *analysis.Summary) Sample {
 
 // probedTime returns the measured period in ms, without a final wait for the stragglers of an imported file.
 func probedTime(s *analysis.Summary) float64 {
-	period := 1000 * s.Facts.Duration.Seconds()
+	period := 1000 * s.Period().Seconds()
 	if !record.UsesTraffic(&s.Facts) || !s.Gaps.Measured {
 		return period
 	}

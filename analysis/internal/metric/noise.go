@@ -29,7 +29,7 @@ type Noise struct {
 
 // NoiseIn returns the noise for which a value is invalid. It returns nil if the value is valid, or has another flaw.
 func (m Metric) NoiseIn(s *analysis.Summary, episode *analysis.Episode, value float64) *Noise {
-	n := Noise{group: cmp.Or(m.Group, flaws.All), period: 1000 * s.Facts.Duration.Seconds(), requests: float64(s.Counts.Due)}
+	n := Noise{group: cmp.Or(m.Group, flaws.All), period: 1000 * s.Period().Seconds(), requests: float64(s.Counts.Due)}
 	for _, g := range m.ChecksAffecting(s, episode, value) {
 		if !validity.Invalidates(g, &s.Facts) {
 			continue
@@ -170,7 +170,7 @@ func (m Metric) WithOmitted(x Sample, s *analysis.Summary, episode *analysis.Epi
 		case i.Error > 0:
 			x.Upper += float64(i.Error)
 		case m.ID == EquivalentDowntime:
-			x.Upper += share * (1000*s.Facts.Duration.Seconds() - x.Upper)
+			x.Upper += share * (1000*s.Period().Seconds() - x.Upper)
 		case m.Unit == Ratio && m.Better == results.More:
 			x.Lower -= share * x.Lower
 		case m.Unit == Ratio:

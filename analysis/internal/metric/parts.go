@@ -52,13 +52,6 @@ func (m Metric) join() Join {
 	return ByUnit
 }
 
-// IsMeanOverTrial reports whether the value of a trial is a mean over all its time or all its requests, with and
-// without faults.
-func (m Metric) IsMeanOverTrial() bool {
-	isMean := m.join() == MeanByBase || m.join() == MeanByTime
-	return m.Trial != nil && isMean && m.During == ""
-}
-
 // A Part is a metric's sample in one part of a trial.
 type Part struct {
 	Sample
@@ -156,7 +149,7 @@ func (m Metric) Joined(parts []Part, complete bool) Sample {
 	case MeanByBase:
 		x.Value = weightedMean(present, func(p Part) float64 { return p.Base })
 	case MeanByTime:
-		x.Value = weightedMean(present, func(p Part) float64 { return p.Trial.Facts.Duration.Seconds() })
+		x.Value = weightedMean(present, func(p Part) float64 { return p.Trial.Period().Seconds() })
 	case MeanBySuccesses:
 		x.Value = weightedMean(present, func(p Part) float64 { return float64(p.Trial.Counts.OK) })
 	default: // a percentile of all requests lies between those of the parts

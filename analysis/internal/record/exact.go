@@ -9,7 +9,7 @@ import (
 
 // ExactCounts counts the load of a long trial in one streaming pass.
 type ExactCounts struct {
-	Done      uint64        // successful Main completions in the measured period
+	Done      uint64        // successful Main completions in the measured period, after any [LeadIn]
 	Good      uint64        // the part of Done that met the deadline
 	Succeeded uint64        // successful completions of all classes
 	Slowest   time.Duration // the highest response time of a successful operation
@@ -18,7 +18,9 @@ type ExactCounts struct {
 	SLO       []Tally // by time bucket of length Facts.SLOBin; nil if that is 0
 
 	facts       *results.Facts
+	leadIn      LeadIn
 	counts      Counts
+	withLeadIn  Counts
 	responses   Responses
 	attempts    attemptCounts
 	timelineBin time.Duration
@@ -47,13 +49,14 @@ func (t *Tally) Add(good bool) {
 // memory.
 const maxSLOBins = 100_000_000
 
-func newExactCounts(f *results.Facts, operations int64) ExactCounts {
+func newExactCounts(f *results.Facts, leadIn LeadIn, operations int64) ExactCounts {
 	bin := timelineBinOf(f.Duration, operations)
 	grid := newGrid(f.Duration, bin)
 	c := ExactCounts{
 		Timeline:    make([]TimelineTally, (f.Duration+bin-1)/bin),
 		Grid:        make([]Tally, grid.Count()),
 		facts:       f,
+		leadIn:      leadIn,
 		attempts:    newAttemptCounts(f.Duration, bin),
 		timelineBin: bin,
 		gridBin:     grid.Bin,
@@ -81,27 +84,33 @@ func (c *ExactCounts) addCompletion(s *bench.Sample, good bool) {
 	if s.Class != bench.Main {
 		return
 	}
-	c.Done++
 	c.Timeline[s.Done/c.timelineBin].Done++
+	if s.Done < c.leadIn.End {
+		return
+	}
+	c.Done++
 	if good {
 		c.Good++
 	}
 }
 
 func (c *ExactCounts) addRequest(s *bench.Sample, good bool) {
+	c.withLeadIn.count(s, good)
+	c.Grid[s.Due/c.gridBin].Add(good)
+	bin := &c.Timeline[s.Due/c.timelineBin]
+	bin.Add(good)
+	if s.Outcome == bench.OK && !good {
+		bin.Late++
+	}
+	if c.leadIn.Has(s) {
+		return
+	}
 	c.counts.count(s, good)
 	c.responses.add(s)
-	c.Grid[s.Due/c.gridBin].Add(good)
 	if c.SLO != nil {
 		c.SLO[s.Due/c.facts.SLOBin].Add(good)
 	}
-	bin := &c.Timeline[s.Due/c.timelineBin]
-	bin.Add(good)
-	if s.Outcome != bench.OK {
-		return
-	}
-	c.Slowest = max(c.Slowest, s.Response())
-	if !good {
-		bin.Late++
+	if s.Outcome == bench.OK {
+		c.Slowest = max(c.Slowest, s.Response())
 	}
 }

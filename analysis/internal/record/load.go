@@ -13,6 +13,7 @@ type Load struct {
 	TimelineBin time.Duration   // width of a bin of the timeline
 	Workload    Ops             // all requests, including those of the warm-up
 	Requests    Ops             // those that were due in the measured period
+	Counted     Ops             // those of Requests that the values of the whole trial cover: all but any [LeadIn]
 	Probes      Ops             // all probes, including those of the warm-up
 	Due         Times           // the due times of Requests
 	Served      Times           // the subset of Due whose requests were good
@@ -63,15 +64,28 @@ func (t *Load) remove(unobserved func(*bench.Sample) bool) {
 }
 
 func (t *Load) indexDueTimes() {
+	t.Counted = t.counted(t.Requests)
 	t.Due, t.Served = t.timesOf(t.Requests, func(s *bench.Sample) time.Duration { return s.Due })
 }
 
-// Counts counts the requests of the measured period, including those that a long trial does not keep.
+// Counts describes [Load.Counted], including the requests that a long trial does not keep.
 func (t *Load) Counts() Counts {
 	if exact := t.Exact(); exact != nil {
 		return exact.counts
 	}
-	c := CountsOf(t.Requests, t.Facts.Deadline)
+	return t.countsOf(t.Counted)
+}
+
+// CountsWithLeadIn is like [Load.Counts] for [Load.Requests].
+func (t *Load) CountsWithLeadIn() Counts {
+	if exact := t.Exact(); exact != nil {
+		return exact.withLeadIn
+	}
+	return t.countsOf(t.Requests)
+}
+
+func (t *Load) countsOf(requests Ops) Counts {
+	c := CountsOf(requests, t.Facts.Deadline)
 	c.Unfinished = t.UnfinishedIn(0, t.End)
 	return c
 }

@@ -73,7 +73,7 @@ func (t *Load) Responses() (r Responses) {
 	if exact := t.Exact(); exact != nil {
 		r = exact.responses
 	} else {
-		for s := range t.Requests.All {
+		for s := range t.Counted.All {
 			r.add(s)
 		}
 	}

@@ -138,7 +138,7 @@ func (in *Input) thin(n int64, each func(func([]bench.Sample) error) error, opts
 	if in.Facts.Probing { // the load also measures outages, so keep all of it
 		th.LoadShare = 1
 	} else {
-		th.exact = new(newExactCounts(&in.Facts, n))
+		th.exact = new(newExactCounts(&in.Facts, in.leadIn(), n))
 	}
 	keep := uint64(th.LoadShare * math.MaxUint64)
 	if in.packed == nil { // preallocate, because growing the slice would briefly double its memory

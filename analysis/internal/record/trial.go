@@ -21,8 +21,9 @@ import (
 // A Trial is an [Input] with its faults and leaders in order.
 type Trial struct {
 	Input
-	End   time.Duration // length of the measured period
-	Spans []Span        // injected faults, sorted by start; excludes n/a
+	End    time.Duration // length of the measured period
+	Spans  []Span        // injected faults, sorted by start; excludes n/a
+	LeadIn LeadIn
 	// Leaders has one entry for each shard of Facts.Shards, or one for all nodes of a system that is not sharded. It
 	// is empty if each node is a shard.
 	Leaders []*Leadership
@@ -39,9 +40,10 @@ func New(in Input) *Trial {
 	in.Faults = countFailedOperations(in.Faults)
 	in.Events = mergeLateTerms(in.Events, in.Facts.Shards)
 	t := &Trial{
-		Input: in,
-		End:   in.Facts.Duration,
-		Spans: spans(in.Faults, in.Facts.Duration),
+		Input:  in,
+		End:    in.Facts.Duration,
+		Spans:  spans(in.Faults, in.Facts.Duration),
+		LeadIn: in.leadIn(),
 	}
 	t.Leaders = t.leaderships()
 	t.States = t.newTimeline()

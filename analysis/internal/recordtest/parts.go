@@ -22,15 +22,23 @@ type Failover struct {
 
 // Failovers returns a trial of two nodes in which the failovers follow each other on one cluster. The workload has a
 // request every 5 ms, and every fourth is a read.
-func Failovers(all ...Failover) record.Input {
+func Failovers(all ...Failover) record.Input { return failoversAfter(0, all...) }
+
+// failoverDelay is when the fault of a [Failover] begins.
+const failoverDelay = 4002 * msec
+
+// failoversAfter is like [Failovers], but the load runs for a further time before the first.
+func failoversAfter(leadIn time.Duration, all ...Failover) record.Input {
 	in := record.Input{Facts: Facts(0)}
 	in.Facts.Guarantees.Reads, in.Facts.Guarantees.Durability = "unchecked", "none"
 	in.Facts.Statuses = agreeing()
+	in.Facts.SLOBin, in.Facts.SLOTarget = time.Second, 0.99
 	in.Events = []bench.Event{{At: -time.Second, Node: "n1", Kind: bench.EventLeader, Term: 1}}
 	for k, f := range all {
 		begin := in.Facts.Duration
-		in.Facts.Duration += f.Length
-		start := begin + 4002*msec
+		in.Facts.Duration += leadIn + f.Length
+		start := begin + leadIn + failoverDelay
+		leadIn = 0
 		healed := start + 3*time.Second
 		outage := record.Period{From: start, To: start + f.Outage}
 		in.Faults = append(in.Faults, bench.Interval{
@@ -59,13 +67,13 @@ func Failovers(all ...Failover) record.Input {
 	return in
 }
 
-// InParts returns the trial of [Failovers] with a part for each failover.
+// InParts returns the trial of [Failovers] with a part for each failover. Each later part begins with a lead-in of 6 s.
 func InParts(repeat int, all ...Failover) (parts []record.Input) {
 	for k, f := range all {
-		in := Failovers(f)
+		in := failoversAfter(time.Duration(min(k, 1))*6*time.Second, f)
 		in.Facts.Repeat = repeat
 		in.Facts.Trial = trialpart.Name(fmt.Sprint("x-", repeat), k+1)
-		in.Facts.Episodes = &results.Episodes{Planned: len(all), Part: k + 1, First: k, Left: len(all) - k - 1}
+		in.Facts.Episodes = &results.Episodes{Planned: len(all), Part: k + 1, First: k, Left: len(all) - k - 1, Delay: failoverDelay}
 		parts = append(parts, in)
 	}
 	return parts

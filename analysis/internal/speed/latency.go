@@ -192,9 +192,9 @@ func (t *trial) overall() (response, service, lag Quantiles, rests []Independent
 		rests = append(rests, t.independent(name, ops, took, values)...)
 		return q
 	}
-	response = of("response", t.Requests, (*bench.Sample).Response, responses(t.Requests))
-	response.splitByAccess(t.Requests, Supported)
-	sent := t.Requests.Where(func(s *bench.Sample) bool { return s.Outcome != bench.Dropped })
+	response = of("response", t.Counted, (*bench.Sample).Response, responses(t.Counted))
+	response.splitByAccess(t.Counted, Supported)
+	sent := t.Counted.Where(func(s *bench.Sample) bool { return s.Outcome != bench.Dropped })
 	service = of("service", sent, (*bench.Sample).Service, services(sent))
 	return response, service, QuantilesOf(Lags(sent)), rests
 }

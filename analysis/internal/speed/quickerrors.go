@@ -82,7 +82,9 @@ func (t *trial) countQuickErrors(bins []Bin) *uint64 {
 			sample = all
 		}
 		bins[i].QuickErrors = uint32(math.Round(float64(bins[i].failed()) * sample.quick / max(1, sample.failed)))
-		total += uint64(bins[i].QuickErrors)
+		if time.Duration(i+1)*t.TimelineBin > t.LeadIn.End {
+			total += uint64(bins[i].QuickErrors)
+		}
 	}
 	return &total
 }

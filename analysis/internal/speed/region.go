@@ -26,7 +26,7 @@ func (t *trial) byRegion(steady *Steady) (out []RegionLatency) {
 			continue
 		}
 		here := func(s *bench.Sample) bool { return int(s.Node) < len(p.Regions) && p.Regions[s.Node] == region }
-		if all := t.Requests.Where(here); all.Len() > 0 {
+		if all := t.Counted.Where(here); all.Len() > 0 {
 			early := healthy.Where(here)
 			out = append(out, RegionLatency{region, QuantilesOf(responses(early)), QuantilesOf(responses(all))})
 		}

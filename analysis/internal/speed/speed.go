@@ -60,8 +60,8 @@ func Percentiles(load *record.Load) (r Result) {
 
 // correct replaces what was estimated from the sample of a long trial with the exact counts.
 func (t *trial) correct(r *Result, exact *record.ExactCounts) {
-	r.Throughput = number.Ratio(float64(exact.Done), t.Timed(0, t.End).Seconds())
-	r.Goodput = number.Ratio(float64(exact.Good), t.Timed(0, t.End).Seconds())
+	r.Throughput = number.Ratio(float64(exact.Done), t.Timed(t.LeadIn.End, t.End).Seconds())
+	r.Goodput = number.Ratio(float64(exact.Good), t.Timed(t.LeadIn.End, t.End).Seconds())
 	OfSuccessful(&r.Response).Max = number.Millis(exact.Slowest)
 	for i, tally := range exact.Timeline {
 		bin := &r.Timeline[i]

@@ -27,10 +27,10 @@ func (t *trial) splits() []Latency {
 		}
 	}
 	for kind := bench.Read; kind <= bench.Transact; kind++ {
-		add(Latency{Kind: kind.String()}, t.Requests.Where(func(s *bench.Sample) bool { return s.Kind == kind }))
+		add(Latency{Kind: kind.String()}, t.Counted.Where(func(s *bench.Sample) bool { return s.Kind == kind }))
 	}
 	for i, node := range t.AddressedNodes() {
-		add(Latency{Node: node}, t.Requests.Where(func(s *bench.Sample) bool { return t.SentTo(s, i) }))
+		add(Latency{Node: node}, t.Counted.Where(func(s *bench.Sample) bool { return t.SentTo(s, i) }))
 	}
 	for _, p := range t.phases() {
 		add(Latency{Phase: p.name}, p.of(t))

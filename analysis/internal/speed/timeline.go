@@ -27,8 +27,8 @@ type Bin struct {
 
 // rates returns the successful and the good completions per second in the measured period.
 func (t *trial) rates() (throughput, goodput float64) {
-	seconds := t.Timed(0, t.End).Seconds()
-	return number.Ratio(float64(t.Done.Count(0, t.End)), seconds), number.Ratio(float64(t.Good.Count(0, t.End)), seconds)
+	seconds := t.Timed(t.LeadIn.End, t.End).Seconds()
+	return number.Ratio(float64(t.Done.Count(t.LeadIn.End, t.End)), seconds), number.Ratio(float64(t.Good.Count(t.LeadIn.End, t.End)), seconds)
 }
 
 // timeline divides the measured period into bins. Their percentiles are meant for plotting, and are

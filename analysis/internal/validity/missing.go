@@ -71,6 +71,9 @@ func (t *trial) periodOfRequests(p *metricPeriod) record.Period {
 			return record.Period{From: f.Start, To: max(f.Start, f.End)}
 		}
 	}
+	if p.kind == wholeTrial {
+		return record.Period{From: t.LeadIn.End, To: p.to}
+	}
 	return record.Period{From: p.from, To: p.to}
 }
 

@@ -44,6 +44,9 @@ func (t *trial) checklist(s *Measured) *checklist {
 	c.ByFault = make([][]flaws.Impact, len(t.Faults))
 	add := func(p metricPeriod) {
 		p.load = t.DueIn(p.from, p.to)
+		if p.kind == wholeTrial {
+			p.load = t.Counted
+		}
 		c.periods = append(c.periods, p)
 	}
 	add(metricPeriod{kind: wholeTrial, to: t.End, impacts: &c.WholeTrial})

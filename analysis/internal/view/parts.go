@@ -45,10 +45,10 @@ func (t Trial) Name() string { return trialpart.Trial(&t[0].Facts) }
 // Complete reports whether no part is missing.
 func (t Trial) Complete() bool { return trialpart.AreAll(len(t), &t[len(t)-1].Facts) }
 
-// Duration is the length of all measured periods.
+// Duration is the length of all measured periods, without the lead-ins that the later parts repeat.
 func (t Trial) Duration() (total time.Duration) {
 	for _, part := range t {
-		total += part.Facts.Duration
+		total += part.Period()
 	}
 	return total
 }

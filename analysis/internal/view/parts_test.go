@@ -10,6 +10,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
+	"nines/bench"
 	"nines/internal/test/testenv"
 )
 
@@ -61,6 +62,34 @@ func TestPartsGiveTheValuesOfAnUndividedTrial(t *testing.T) {
 	}
 }
 
+// The request that a fault finds in flight counts, although it was due in the lead-in.
+func TestLeadInHidesNoFailureOfItsFault(t *testing.T) {
+	failover := recordtest.Failover{Length: 9 * time.Second, Service: 4 * time.Millisecond}
+	part := recordtest.InParts(1, failover, failover)[1]
+	part.Facts.Episodes.Delay = 0
+	for i := range part.Samples {
+		if s := &part.Samples[i]; s.Class == bench.Main && s.Due < part.Faults[0].Start && s.Done > part.Faults[0].Start {
+			s.Outcome = bench.Unknown
+		}
+	}
+	if got := analysis.Analyze(part, analysis.Options{}).Counts; got.Unknown != 1 || got.Due != 1000 {
+		t.Errorf("got %+v, want 1 failure in 1000 requests", got)
+	}
+}
+
+func TestSampledPartLeavesOutItsLeadIn(t *testing.T) {
+	failover := randomFailovers(1)[0]
+	part := recordtest.InParts(1, failover, failover)[1]
+	sampled, err := analysis.LoadThinned(recordtest.StoreAll(t, part)[0], analysis.Thinning{Whole: 1000, Load: 1000}, nil)
+	if err != nil || sampled.Thinned == nil {
+		t.Fatalf("the part was not sampled: %v", err)
+	}
+	got, want := analysis.Analyze(sampled, analysis.Options{}), analysis.Analyze(part, analysis.Options{})
+	if got.Counts != want.Counts || got.Throughput != want.Throughput || got.IntervalAvailability != want.IntervalAvailability || got.Valid != want.Valid {
+		t.Errorf("got %+v at %v per second, want %+v at %v", got.Counts, got.Throughput, want.Counts, want.Throughput)
+	}
+}
+
 func TestTotalOfSomePartsIsALowerBound(t *testing.T) {
 	whole := analyzeParts(t, recordtest.InParts(1, randomFailovers(1)[0], randomFailovers(2)[0], randomFailovers(3)[0]))
 	for name, trial := range map[string]Trial{"first": whole[1:], "second": {whole[0], whole[2]}, "last": whole[:2]} {
@@ -76,7 +105,7 @@ func TestInvalidPartMakesTheTrialInvalid(t *testing.T) {
 	failover := randomFailovers(1)[0]
 	for stalled := range parts {
 		inputs := recordtest.InParts(1, failover, failover, failover)
-		inputs[stalled] = recordtest.StallGenerator(inputs[stalled], 0, failover.Length)
+		inputs[stalled] = recordtest.StallGenerator(inputs[stalled], 0, inputs[stalled].Facts.Duration)
 		trial := analyzeParts(t, inputs)
 		p99 := metric.LatencyP99.Metric()
 		if ObserveTrial(p99, trial[stalled]).Status() != Invalid || ObserveTrial(p99, trial[(stalled+1)%parts]).Status() == Invalid {

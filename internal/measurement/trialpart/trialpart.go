@@ -11,8 +11,8 @@
 // For the whole trial, a maximum is the highest value of any part. Percentiles and worst windows are measured on the
 // requests of all parts, as if they had followed each other without a pause. Rates, ratios and costs are weighted by
 // the time or the requests of the parts. If a part is missing, no threshold passes, and comparisons leave the trial
-// out. Each part repeats the time before the first injection, so a side of a comparison that alone ran in parts is not
-// called better in availability, error rate or throughput.
+// out. A later part repeats the time before the first injection. Its requests do not count, so that the parts give the
+// values of a trial in one piece.
 package trialpart
 
 import (
