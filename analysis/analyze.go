@@ -225,7 +225,7 @@ func (s *Summary) setRedundancy(r redundancy.Result) {
 	}
 }
 
-// measured returns what the validity checks examine.
+// measured returns what the validity checks examine. That includes any lead-in, which gives the baseline.
 func (s *Summary) measured(load *record.Load) *validity.Measured {
 	m := &validity.Measured{
 		Counts:      load.CountsWithLeadIn(),
@@ -238,6 +238,12 @@ func (s *Summary) measured(load *record.Load) *validity.Measured {
 		Application: s.Application,
 		Verdict:     s.Verdict,
 		Checks:      s.Checks,
+	}
+	if s.LeadIn > 0 { // the rest of a part can have too few requests for the percentiles that the checks go by
+		all := *load
+		all.Counted = load.Requests
+		r := speed.Percentiles(&all)
+		m.Response, m.Lag, m.Independent = r.Response, r.Lag, r.Independent
 	}
 	for i := range s.ByKind {
 		m.OtherOutages = append(m.OtherOutages, s.ByKind[i].Gaps, s.ByKind[i].SLO)

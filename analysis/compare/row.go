@@ -23,7 +23,11 @@ func (c *Comparison) row(m *Metric, a, b *Side, sets testSet) (Row, bool) {
 	r.Chosen = sets != 0
 	r.Supplementary = sets == wholeTrialSet
 	declared := metric.ID(m.Name).Metric()
-	before, after := view.NewSystem("", a.all).Value(declared), view.NewSystem("", b.all).Value(declared)
+	var readings [][2]view.Value
+	for _, read := range declared.Readings(slices.Concat(a.all, b.all)) {
+		readings = append(readings, [2]view.Value{view.NewSystem("", a.all).Value(read), view.NewSystem("", b.all).Value(read)})
+	}
+	before, after := readings[0][0], readings[0][1]
 	if sets&summarySet != 0 && (before.AtMost() || after.AtMost()) {
 		c.note("", "Where downtime is only a lower bound, %s may be lower than shown.", m.Name)
 	}
@@ -34,6 +38,10 @@ func (c *Comparison) row(m *Metric, a, b *Side, sets testSet) (Row, bool) {
 			return noChange()
 		}
 		d, i := view.Change(scale, before.Evidence, after.Evidence)
+		for _, sides := range readings[1:] { // the interval must hold in each
+			_, other := view.Change(scale, sides[0].Evidence, sides[1].Evidence)
+			i.Lo, i.Hi = min(i.Lo, other.Lo), max(i.Hi, other.Hi)
+		}
 		return Change{Number(d.Estimate), Number(i.Lo), Number(i.Hi)}
 	}
 	r.Change, r.Percent = change(bounded.Absolute), change(bounded.Percent)

@@ -39,8 +39,8 @@ func TestThresholdsJudgeAllPartsOfATrial(t *testing.T) {
 		"write_downtime < 1.5s":    {threshold.Pass, threshold.Inconclusive},
 		"leader_changes <= 4":      {threshold.Fail, threshold.Inconclusive},
 		"failed_requests < 500":    {threshold.Fail, threshold.Inconclusive},
-		"error_rate < 7%":          {threshold.Fail, threshold.Fail},
-		"write_availability > 93%": {threshold.Fail, threshold.Fail},
+		"error_rate < 7%":          {threshold.Fail, threshold.Inconclusive},
+		"write_availability > 93%": {threshold.Fail, threshold.Inconclusive},
 		"requests > 5000":          {threshold.Pass, threshold.Inconclusive},
 		"median(gap_total) < 3.5s": {threshold.Pass, threshold.Inconclusive},
 	} {

@@ -54,6 +54,8 @@ var corrected = map[string]string{
 	// The resolution included the error bounds of the outages. The rates were divided by the rounded period.
 	"ccfdddda/request-log": `resolution_ms|_ops_s(\.mean)?: 40\.06\d*, was 40$`,
 	"a8b8f981/request-log": `_ops_s(\.mean)?: 12\.73\d*, was 12\.59`,
+	// The requests of the later parts included those of their lead-ins.
+	"a8b8f981/parts": `^(summary\.csv\[[12]\]\.\d+ |trials/\S+\.[23]/summary\.json\.(by_kind\[\d\]\.)?)(` + ofRequests + `)`,
 	// There are more columns.
 	"67eee934/search/broken-quorum/linearizable/run": `invalid_metrics`,
 	// Only the lost writes of the probes were counted.
@@ -63,6 +65,8 @@ var corrected = map[string]string{
 
 // A leader that came back counted as a new one.
 const sameLeader = `detect_ms: <nil>`
+
+const ofRequests = `due|ok|counts|throughput|good|(\w+_)?latency|response|service|lag|independent|weak|by_region|success|error_rate|user_uptime|(\w+_)?availability|downtime_(year_)?ms`
 
 const lateRequests = `ending: degraded, was unharmed`
 

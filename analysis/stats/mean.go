@@ -26,6 +26,25 @@ func Mean(x []float64, level float64) (mean float64, i Interval) {
 	return mean, Interval{Lo: mean - half, Hi: mean + half, Level: level}
 }
 
+// MeanDifference returns the confidence interval of the mean of b minus the mean of a, which may have unequal
+// variances (Welch, Biometrika 34, 1947). It shares the limits of [Mean].
+func MeanDifference(a, b []float64, level float64) Interval {
+	a, finiteA := finite(a)
+	b, finiteB := finite(b)
+	if !finiteA || !finiteB || min(len(a), len(b)) < 2 {
+		return none(level)
+	}
+	n, m := float64(len(a)), float64(len(b))
+	from, varianceA := stat.MeanVariance(a, nil)
+	to, varianceB := stat.MeanVariance(b, nil)
+	u, v := varianceA/n, varianceB/m
+	var half float64
+	if u+v > 0 {
+		half = Student((u+v)*(u+v)/(u*u/(n-1)+v*v/(m-1)), level) * math.Sqrt(u+v)
+	}
+	return Interval{Lo: to - from - half, Hi: to - from + half, Level: level}
+}
+
 // Deviation returns the sample standard deviation, with n-1 degrees of freedom. It is NaN for fewer than
 // two values, or if one is infinite.
 func Deviation(x []float64) float64 {

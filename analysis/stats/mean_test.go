@@ -8,6 +8,26 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
+// If only one side varies, the interval is that of its mean.
+func TestMeanDifference(t *testing.T) {
+	half := 4.30265 / math.Sqrt(3)
+	both := 2.77645 * math.Sqrt(2.0/3) // 4 degrees of freedom
+	for _, c := range []struct {
+		a, b []float64
+		want Interval
+	}{
+		{[]float64{5, 5}, []float64{1, 2, 3}, Interval{-3 - half, -3 + half, 0.95}},
+		{[]float64{1, 2, 3}, []float64{11, 12, 13}, Interval{10 - both, 10 + both, 0.95}},
+		{[]float64{5, 5}, []float64{7, 7}, Interval{2, 2, 0.95}},
+		{[]float64{5}, []float64{7, 7}, none(0.95)},
+		{[]float64{5, inf}, []float64{7, 7}, none(0.95)},
+	} {
+		if got := MeanDifference(c.a, c.b, 0.95); !same(got, c.want, 1e-5) {
+			t.Errorf("from %v to %v: %v, want %v", c.a, c.b, got, c.want)
+		}
+	}
+}
+
 // For 1, 2, 3 the standard deviation is 1, and t with 2 degrees of freedom is 4.30265.
 func TestMean(t *testing.T) {
 	half := 4.30265 / math.Sqrt(3)

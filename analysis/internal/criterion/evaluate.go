@@ -50,12 +50,20 @@ func inconclusive(format string, args ...any) Result {
 }
 
 // Evaluate returns at least one result. The baseline is used only if the criterion refers to it.
-func (c *Criterion) Evaluate(trials, baseline []*analysis.Summary) (all []Result) {
+func (c *Criterion) Evaluate(trials, baseline []*analysis.Summary) []Result {
 	c = c.scopedTo(recorded(trials))
-	selected := c.collect(&c.Left, trials)
 	switch {
+	case !c.compares():
+		return c.evaluate(trials, nil)
 	case c.Baseline && isOneImport(trials) && isOneImport(baseline): // imports are named after their files
 		return c.Compare(trials[0].Facts.System, trials, baseline)
+	}
+	return c.inEachReading(trials, baseline, (*Criterion).evaluate)
+}
+
+func (c *Criterion) evaluate(trials, baseline []*analysis.Summary) (all []Result) {
+	selected := c.collect(&c.Left, trials)
+	switch {
 	case c.Baseline:
 		all = c.againstBaseline(selected, c.collect(&c.Left, baseline))
 	case c.Right != nil:
@@ -148,10 +156,6 @@ func (r *Result) withhold(why string) {
 }
 
 func (c *Criterion) evaluateAlone(g *group) (r Result) {
-	for i := range g.samples { // in a comparison, both sides omit requests
-		s := &g.samples[i]
-		s.Sample = s.WithOmitted(c.Left.Metric, s.trial, s.episode)
-	}
 	switch {
 	case !c.Left.Numeric():
 		r = c.evaluateWords(g)

@@ -80,10 +80,10 @@ func (s *sample) whyUnbounded(t *Term) string {
 		return unobservedEnd
 	case s.Doubt == metric.UnknownEnd && math.IsInf(s.Upper, 1) && !s.Censored:
 		return unknownEnd
-	case !s.Censored:
-		return ""
 	case s.whole != nil && !s.whole.Complete():
 		return missingParts
+	case !s.Censored:
+		return ""
 	case shard.DowntimeInDoubt(&s.trial.Facts) && t.needsEveryShard():
 		return whyPartial(s.trial)
 	case s.overlapped:

@@ -1,8 +1,8 @@
 package criterion
 
 import (
-	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
@@ -18,28 +18,36 @@ import (
 type changes []bounded.Value
 
 // pairedChanges returns nil unless each sample of the smaller group has a counterpart.
-func (c *Criterion) pairedChanges(g, other *group) (all changes) {
-	if !c.Baseline {
-		return nil
-	}
-	theirs := other.bySeed(&c.Left)
-	for seed, ours := range g.bySeed(&c.Left) {
-		for i := range min(len(ours), len(theirs[seed])) {
-			all = append(all, c.scale().Difference(theirs[seed][i], ours[i]))
-		}
-	}
-	missing := func(d bounded.Value) bool { return !d.Present() }
-	if len(all) < min(len(g.samples), len(other.samples)) || slices.ContainsFunc(all, missing) {
-		return nil
+func (c *Criterion) pairedChanges(g, other side) (all changes) {
+	ours, theirs := c.paired(g, other)
+	for i := range ours {
+		all = append(all, c.scale().Difference(theirs[i], ours[i]))
 	}
 	return all
 }
 
+// paired returns the values that have a counterpart with the same seed, and those counterparts. Both are nil unless
+// each sample of the smaller group has one.
+func (c *Criterion) paired(g, other side) (ours, theirs []bounded.Value) {
+	if !c.Baseline {
+		return nil, nil
+	}
+	own, others := g.bySeed(), other.bySeed()
+	for _, seed := range slices.Sorted(maps.Keys(own)) {
+		n := min(len(own[seed]), len(others[seed]))
+		ours, theirs = append(ours, own[seed][:n]...), append(theirs, others[seed][:n]...)
+	}
+	missing := func(v bounded.Value) bool { return !v.Present() }
+	if len(ours) < min(len(g.samples), len(other.samples)) || slices.ContainsFunc(slices.Concat(ours, theirs), missing) {
+		return nil, nil
+	}
+	return ours, theirs
+}
+
 // bySeed returns the values of each seed, in the order in which they were measured.
-func (g *group) bySeed(t *Term) map[uint64][]bounded.Value {
-	slices.SortStableFunc(g.samples, func(a, b sample) int { return cmp.Compare(a.trial.Facts.Repeat, b.trial.Facts.Repeat) })
+func (g side) bySeed() map[uint64][]bounded.Value {
 	all := map[uint64][]bounded.Value{}
-	for i, x := range g.evidence(t).Samples {
+	for i, x := range g.known.Samples {
 		if f := &g.samples[i].trial.Facts; trialkind.Of(f).HasScenario() {
 			all[f.Seed] = append(all[f.Seed], x.ForComparison())
 		}

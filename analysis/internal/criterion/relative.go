@@ -73,24 +73,67 @@ func (c *Criterion) labelsToMatch(g, other *group) labels {
 // Compare evaluates a criterion on one system's trials against the baseline trials, even if their labels
 // differ. Its results have the given name.
 func (c *Criterion) Compare(name string, trials, baseline []*analysis.Summary) []Result {
-	c = c.scopedTo(recorded(trials))
-	renamed := func(side []*analysis.Summary) groups {
-		all := c.collect(&c.Left, side)
-		for _, g := range all {
-			last := g.labels[len(g.labels)-1]
-			if g.labels = (labels{{Name: systemName, Value: name}}); c.Left.PerInjection && last.Name == faultName {
-				g.labels = append(g.labels, last)
+	return c.scopedTo(recorded(trials)).inEachReading(trials, baseline, func(c *Criterion, trials, baseline []*analysis.Summary) []Result {
+		renamed := func(side []*analysis.Summary) groups {
+			all := c.collect(&c.Left, side)
+			for _, g := range all {
+				last := g.labels[len(g.labels)-1]
+				if g.labels = (labels{{Name: systemName, Value: name}}); c.Left.PerInjection && last.Name == faultName {
+					g.labels = append(g.labels, last)
+				}
 			}
+			return all
 		}
-		return all
-	}
-	return c.orNoMatch(c.againstBaseline(renamed(trials), renamed(baseline)), trials)
+		return c.orNoMatch(c.againstBaseline(renamed(trials), renamed(baseline)), trials)
+	})
 }
 
+// inEachReading evaluates a comparison in each of [metric.Metric.Readings]. A result stands only if they agree on it.
+func (c *Criterion) inEachReading(trials, baseline []*analysis.Summary, evaluate func(c *Criterion, trials, baseline []*analysis.Summary) []Result) (all []Result) {
+	for _, m := range c.Left.Metric.Readings(slices.Concat(trials, baseline)) {
+		read := *c
+		read.Left.Metric = m
+		if c.Right != nil {
+			read.Right = new(*c.Right)
+			read.Right.Metric.Reading = m.Reading
+		}
+		for i, r := range evaluate(&read, trials, baseline) {
+			switch {
+			case m.Reading == metric.AsSent:
+				all = append(all, r)
+			case all[i].Status == r.Status:
+				all[i].Certain = all[i].Certain && r.Certain
+			case all[i].Status != Inconclusive:
+				all[i].Detail = strings.Replace(all[i].Detail, "; "+omittedLoad, "", 1)
+				all[i].withhold("but " + omittedLoad + ", and a steady load would give " + strings.Replace(r.Detail, "; "+omittedLoad, "", 1))
+			}
+		}
+	}
+	return all
+}
+
+// A side is one of two groups that are compared. Its evidence has one sample for each of the group's.
+type side struct {
+	*group
+	known view.Evidence
+}
+
+// sides returns two groups with their samples in the order in which they were measured.
+func (c *Criterion) sides(g, other *group) (ours, theirs side) {
+	for _, g := range []*group{g, other} {
+		slices.SortStableFunc(g.samples, func(a, b sample) int { return cmp.Compare(a.trial.Facts.Repeat, b.trial.Facts.Repeat) })
+	}
+	x, y := g.evidence(&c.Left), other.evidence(c.otherTerm())
+	return side{g, x.Beside(y)}, side{other, y.Beside(x)}
+}
+
+// otherTerm is what the left term is compared with.
+func (c *Criterion) otherTerm() *Term { return cmp.Or(c.Right, &c.Left) }
+
 // compare computes the Hodges-Lehmann estimate of the difference between two groups, and applies the
-// bound to its confidence interval.
+// bound to its confidence interval. That is the change of a typical sample, so the total must meet the bound too.
 func (c *Criterion) compare(g, other *group, otherName string) Result {
-	otherTerm := c.terms()[len(c.terms())-1]
+	otherTerm := c.otherTerm()
 	spared := slices.Concat(analysis.Spared(g.trials, other.trials), analysis.Spared(other.trials, g.trials))
 	switch {
 	case g.usable() == 0:
@@ -102,9 +145,10 @@ func (c *Criterion) compare(g, other *group, otherName string) Result {
 	case view.LeadersDiffer(g.trials, other.trials, c.Left.Metric) && g.trials[0].Facts.Adapter != other.trials[0].Facts.Adapter:
 		return inconclusive("the systems are not comparable, because their leaders were in different locations")
 	}
-	ours, theirs := g.evidence(&c.Left), other.evidence(otherTerm)
+	left, right := c.sides(g, other)
+	ours, theirs := left.known, right.known
+	total := c.compareTotals(left, right)
 	c = c.withMarginFor(theirs.Median().Estimate)
-	x, y := ours.ForComparison(), theirs.ForComparison()
 	shift, i := view.Change(c.scale(), theirs, ours)
 	medians := c.showValue(ours.Median()) + " against " + c.showValue(theirs.Median())
 	if c.Left.PerInjection && otherTerm.PerInjection {
@@ -135,11 +179,14 @@ func (c *Criterion) compare(g, other *group, otherName string) Result {
 	if math.IsInf(i.Lo, 1) { // an increase from zero has no percentage
 		r.Detail = fmt.Sprintf("%s (%s)", text, of)
 	}
-	hidden := c.hiddenByMedian(g, other, x, y)
-	pairs := c.pairedChanges(g, other)
+	hidden := c.hiddenByMedian(left, right)
+	pairs := c.pairedChanges(left, right)
 	paired := pairs.interval()
+	typicalFails := r.Status == Fail || c.judge(paired.Lo, paired.Hi) == Fail
 	switch {
-	case r.Status != Fail && c.judge(paired.Lo, paired.Hi) != Fail && hidden != "":
+	case !typicalFails && total.Status == Fail:
+		return Result{Status: Fail, Certain: true, Detail: fmt.Sprintf("%s; the medians are %s (%s)", total.Detail, medians, of)}
+	case !typicalFails && hidden != "":
 		r.withhold(hidden)
 	case r.Status == Fail, r.Certain && c.judge(paired.Lo, paired.Hi) != Fail:
 	case c.judge(paired.Lo, paired.Hi) != Inconclusive:
@@ -151,13 +198,18 @@ func (c *Criterion) compare(g, other *group, otherName string) Result {
 		}
 	case c.isRegressionCheck() && c.judge(shift.Lower, shift.Upper) == Pass:
 		r.Status = Pass
-		r.Detail += "; the estimate meets the bound, but the interval does not rule out a breach"
+		if total.Status == Pass {
+			r.Detail += "; the estimate meets the bound, but the interval does not rule out a breach"
+		}
 	default:
 		why := whyUnbounded(g, &c.Left)
 		if theirs := whyUnbounded(other, otherTerm); why == "" && theirs != "" {
 			why = "for " + otherName + ", " + theirs
 		}
 		r.Detail += "; " + cmp.Or(why, c.whatWouldDecide(shift, i, pairs, g, other))
+	}
+	if r.Status == Pass && total.Status != Pass {
+		r.withhold(total.Detail)
 	}
 	if r.Status == statusOf(!c.holds(0)) && (i.Lo > 0 || i.Hi < 0) {
 		r.Proved = math.Copysign(1, i.Lo)
@@ -176,24 +228,17 @@ func (c *Criterion) scale() bounded.Scale {
 	return bounded.Absolute
 }
 
-// meets reports whether x certainly meets the bound on its difference from y.
-func (c *Criterion) meets(x, y bounded.Value) bool {
-	d := c.scale().Difference(y, x)
-	return c.judge(d.Lower, d.Upper) == Pass
-}
-
-// hiddenByMedian looks for what a comparison of typical samples cannot detect: an outage without an end or
-// failures in a few samples, and a latency that fell because the slow requests failed.
-func (c *Criterion) hiddenByMedian(g, other *group, x, y []bounded.Value) string {
+// hiddenByMedian looks for what a comparison of typical samples cannot detect: an outage without an end, and a
+// latency that fell because the slow requests failed.
+func (c *Criterion) hiddenByMedian(g, other side) string {
 	m := &c.Left.Metric
-	if _, highest := bounded.Span(x); c.Op.upper() && math.IsInf(highest, 1) {
-		return whyUnbounded(g, &c.Left)
-	}
-	if ours, theirs := bounded.Mean(x), bounded.Mean(y); (m.Aggregate != metric.Median || m.Unit == metric.Count) && !c.meets(ours, theirs) {
-		return cmp.Or(whyUnbounded(g, &c.Left), fmt.Sprintf("the means, %s against %s, do not meet the bound", c.showValue(ours), c.showValue(theirs)))
+	if _, highest := bounded.Span(g.known.ForComparison()); c.Op.upper() && math.IsInf(highest, 1) {
+		return whyUnbounded(g.group, &c.Left)
 	}
 	if m.Omits != "" && c.Op.upper() {
-		ours, theirs := g.value(m.Omits), other.value(m.Omits)
+		omitted := m.Omits.Metric()
+		omitted.Reading = m.Reading
+		ours, theirs := g.value(omitted), other.value(omitted)
 		failed := ours.Evidence.Values()
 		for i := range failed { // a failure is missing from the percentile even if noise caused it
 			failed[i] = failed[i].Nominal()
@@ -208,8 +253,8 @@ func (c *Criterion) hiddenByMedian(g, other *group, x, y []bounded.Value) string
 }
 
 // value returns another metric of a group's trials.
-func (g *group) value(id metric.ID) view.Value {
-	return view.NewSystem("", g.trials).Value(id.Metric())
+func (g *group) value(m metric.Metric) view.Value {
+	return view.NewSystem("", g.trials).Value(m)
 }
 
 // MinSamples is the number of samples on each side that a comparison needs.

@@ -68,7 +68,7 @@ func (c *Criterion) omittedRequests(g *group) string {
 	if m.Omits == "" || c.compares() && !c.comparesPeriods() {
 		return ""
 	}
-	failed := g.value(m.Omits).Estimate
+	failed := g.value(m.Omits.Metric()).Estimate
 	if c.Left.PerInjection {
 		selected := func(e *analysis.Episode) bool {
 			return labelsOf(&g.trials[0].Facts).withFault(e.Fault).match(c.Left.Selectors)

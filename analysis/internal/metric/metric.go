@@ -10,6 +10,7 @@ package metric
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -21,6 +22,7 @@ import (
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/validity"
 	"nines/internal/base/suggest"
+	"nines/internal/measurement/outage"
 	"nines/results"
 )
 
@@ -66,6 +68,8 @@ type Metric struct {
 	// IgnoresOmitted is set if the requests that a closed loop did not send cannot change the value, because it is
 	// meant to leave out queueing, or is weighted by time.
 	IgnoresOmitted bool
+	// Reading is set only in the copies that [Metric.Readings] returns.
+	Reading Reading
 
 	// Accumulates is set if the value can only grow while a fault goes on. Downtime and damage always do.
 	Accumulates bool
@@ -124,17 +128,42 @@ func share[T ~uint32 | ~uint64](part, whole T) Sample {
 	return Sample{Value: bounded.Exact(float64(part) / float64(whole)), Base: float64(whole)}
 }
 
-// ForComparison returns the value without the error of its resolution, which affects both sides of a
-// comparison alike. The upper bound still includes what uncounted gaps may hide.
+// ForComparison returns the value without the error of its resolution, which affects both sides of a comparison
+// alike. If anything else is in doubt, the bounds stay. An uncounted ordinary pause can only raise the value.
 func (x Sample) ForComparison() bounded.Value {
-	if x.Resolution == 0 {
-		return x.Value
-	}
 	v := x.Nominal()
-	if x.Doubt != "" {
+	switch {
+	case x.Resolution > 0 && x.Doubt == "":
+		return v
+	case x.Resolution > 0 && x.Doubt == outage.Ordinary.String():
 		v.Upper = x.Upper
+		return v
+	}
+	return x.Value
+}
+
+// IsUnknown reports whether a sample lacks a value that it should have. Only other absent values may be left out of an
+// aggregate.
+func (m Metric) IsUnknown(x Sample) bool {
+	return !x.Present() && (m.Missing == NotMeasured || m.Missing == TooFewSamples || x.Censored)
+}
+
+// Unbounded returns a value with the bounds of any value that the metric can have.
+func (m Metric) Unbounded(v bounded.Value) bounded.Value {
+	v.Lower, v.Upper = 0, math.Inf(1)
+	if m.Unit == Ratio {
+		v.Upper = 1
 	}
 	return v
+}
+
+// CountsEvents reports whether the metric is a number or a fraction of events, such as failed requests.
+func (m Metric) CountsEvents() bool { return m.Aggregate != Median || m.Unit == Count }
+
+// HasTotal reports whether the metric measures downtime, failures or losses. Those add up, so one bad sample matters
+// even if the typical one is good. A percentile or a rate describes a typical request already.
+func (m Metric) HasTotal() bool {
+	return m.CountsEvents() || m.Join == Added || slices.Contains(flaws.OutageGroups(), m.Group) || m.Group == flaws.SLO && m.Window == 0
 }
 
 // CountsDamage reports whether the metric counts events such as lost writes, which have happened even if

@@ -146,39 +146,3 @@ func (n *Noise) costOf(ms float64, unit Unit, x Sample) float64 {
 	}
 	return share * n.requests
 }
-
-// Omitted is the [Sample].Doubt of a value whose bounds allow for the requests that a closed loop did not send.
-const Omitted = "omitted"
-
-// SuffersFromOmission reports whether the metric looks better if fewer requests are sent while the service stalls.
-func (m Metric) SuffersFromOmission() bool {
-	return m.Group == flaws.Errors || m.Group == flaws.SLO || slices.Contains(flaws.LatencyGroups(), m.Group)
-}
-
-// WithOmitted returns a sample whose bounds include the value that a steady load would have measured.
-func (m Metric) WithOmitted(x Sample, s *analysis.Summary, episode *analysis.Episode) Sample {
-	for _, i := range m.impactsIn(s, episode) {
-		if i.Omitted == 0 || isOfMissing(i) || i.Metrics != m.Group || !x.Present() {
-			continue
-		}
-		share := i.Omitted / (i.Omitted + cmp.Or(x.Base, float64(s.Counts.Due)))
-		switch {
-		case m.IgnoresOmitted:
-			continue
-		case i.Error > 0 && x.Estimate >= float64(s.Response.Max) && !s.Facts.OmitsFailures():
-			continue // no omitted request would have waited longer than the slowest one that was sent
-		case i.Error > 0:
-			x.Upper += float64(i.Error)
-		case m.ID == EquivalentDowntime:
-			x.Upper += share * (1000*s.Period().Seconds() - x.Upper)
-		case m.Unit == Ratio && m.Better == results.More:
-			x.Lower -= share * x.Lower
-		case m.Unit == Ratio:
-			x.Upper += share * max(0, 1-x.Upper)
-		default:
-			continue
-		}
-		x.Doubt = Omitted
-	}
-	return x
-}

@@ -123,7 +123,7 @@ func (m Metric) Joined(parts []Part, complete bool) Sample {
 		return parts[0].Sample
 	}
 	present := slices.DeleteFunc(slices.Clone(parts), func(p Part) bool { return !p.Present() })
-	lacksValue := len(present) < len(parts) && (m.Missing == NotMeasured || m.Missing == TooFewSamples)
+	lacksValue := slices.ContainsFunc(parts, func(p Part) bool { return m.IsUnknown(p.Sample) })
 	if len(present) == 0 {
 		return parts[0].Sample
 	}
@@ -142,8 +142,10 @@ func (m Metric) Joined(parts []Part, complete bool) Sample {
 	switch m.join() {
 	case Added:
 		x.Value = bounded.Sum(values).CensoredIf(lacksValue || !complete)
+		return x
 	case HighestPart:
 		x.Value = bounded.Max(values...).CensoredIf(lacksValue || !complete)
+		return x
 	case WorstWindow:
 		x.Value = bounded.Combine(values, slices.Min[[]float64])
 	case MeanByBase:
@@ -158,6 +160,9 @@ func (m Metric) Joined(parts []Part, complete bool) Sample {
 		}
 		x.Value = bounded.Median(values)
 		x.Lower, x.Upper = bounded.Span(values)
+	}
+	if lacksValue || !complete {
+		x.Value = m.Unbounded(x.Value)
 	}
 	return x
 }

@@ -14,20 +14,42 @@ import (
 // combines all of them, and the value takes their worst status.
 func aggregate(m metric.Metric, all []Observation) Value {
 	present := slices.DeleteFunc(slices.Clone(all), func(o Observation) bool { return !o.Present() })
-	v := combine(m, present)
+	unknown := slices.DeleteFunc(slices.Clone(all), func(o Observation) bool { return !o.isUnknown(m) })
+	v := combine(m, present).allowingFor(m, len(unknown))
 	counted := slices.DeleteFunc(slices.Clone(present), func(o Observation) bool { return !o.counts(m) })
 	if len(counted) < len(present) && slices.ContainsFunc(counted, func(o Observation) bool { return o.Status() == Valid }) {
-		if valid := combine(m, counted); !flatters(m, valid, v) {
+		if valid := combine(m, counted).allowingFor(m, len(unknown)); !flatters(m, valid, v) {
 			valid.Validity.Reasons = v.Validity.Reasons
 			v = valid
 		}
 	}
 	v.Excluded = len(present) - v.Included
-	if m.Missing == metric.TooFewSamples && v.Present() {
-		v.Excluded = len(all) - v.Included
+	if v.Present() {
+		v.Excluded += len(unknown)
 	}
 	v.Evidence = Weigh(m, slices.DeleteFunc(slices.Clone(all), func(o Observation) bool { return o.duplicate }))
 	v.Against = slices.ContainsFunc(all, func(o Observation) bool { return o.Against })
+	return v
+}
+
+// allowingFor widens the bounds of an aggregate for further samples whose values are unknown. The estimate stays that
+// of the known ones, and is censored if the others can only raise it.
+func (v Value) allowingFor(m metric.Metric, unknown int) Value {
+	if unknown == 0 || !v.Present() {
+		return v
+	}
+	anything := m.Unbounded(bounded.Observed(0, true))
+	var with bounded.Value
+	switch m.Aggregate {
+	case metric.Sum:
+		with = v.CensoredIf(true)
+	case metric.Pooled: // their weight is unknown too
+		with = anything
+	case metric.Median:
+		with = bounded.Median(append(valuesOf(v.Samples), slices.Repeat([]bounded.Value{anything}, unknown)...))
+	}
+	v.Censored = v.Censored || with.Censored && with.Estimate == v.Estimate
+	v.Lower, v.Upper = min(v.Lower, with.Lower), max(v.Upper, with.Upper)
 	return v
 }
 

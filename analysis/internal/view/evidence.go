@@ -19,9 +19,9 @@ type Observation struct {
 	// Noise is set if the sample is invalid only because of noise, so that it still has bounds.
 	Noise *metric.Noise
 
-	validity  Validity
-	parts     *parts // nil unless the sample was joined from the parts of a trial
-	duplicate bool   // the sample repeats an earlier one, so it says nothing about variation
+	validity   Validity
+	noisyParts *bounded.Value // of a trial in parts: its bounds if each part allows for its own noise
+	duplicate  bool           // the sample repeats an earlier one, so it says nothing about variation
 }
 
 // Observe returns a sample of a trial or, if episode is not nil, of one of its injections.
@@ -31,7 +31,7 @@ func Observe(m metric.Metric, x metric.Sample, trial *analysis.Summary, episode 
 		o.Sample = o.AsAvailability(trial)
 		return o
 	}
-	o := Observation{Sample: x, Against: CountsAgainst(trial), validity: validityOf(m, x, trial, episode)}
+	o := Observation{Sample: m.WithOmitted(x, trial, episode), Against: CountsAgainst(trial), validity: validityOf(m, x, trial, episode)}
 	if o.Status() == Invalid && !o.Against {
 		o.Noise = m.NoiseIn(trial, episode, x.Estimate)
 	}
@@ -52,6 +52,12 @@ func (o Observation) counts(m metric.Metric) bool {
 	return o.Present() && (o.Status() == Valid || m.CountsDamage() || o.Status() == Unverified && (o.Censored || o.AtMost))
 }
 
+// isUnknown reports whether the sample lacks a value although the metric applies, or may have applied if the system
+// had not failed its trial.
+func (o Observation) isUnknown(m metric.Metric) bool {
+	return m.IsUnknown(o.Sample) || o.Against && !o.Present()
+}
+
 // Evidence is what some observations show about a system. Thresholds, comparisons and rankings take their
 // bounds from all of them, so that a system cannot gain from a sample that the estimate leaves out.
 type Evidence struct {
@@ -65,11 +71,10 @@ type Evidence struct {
 //   - If noise disturbed the measurement, it may be wrong by as much as that noise can explain.
 //   - If the measurement was not valid, it is taken to be between the best and the worst sample.
 func Weigh(m metric.Metric, all []Observation) (e Evidence) {
-	expected := m.Missing == metric.NotMeasured || m.Missing == metric.TooFewSamples
 	for _, o := range all {
 		x := o.Sample
 		switch {
-		case !x.Present() && (expected || o.Against || x.Censored):
+		case o.isUnknown(m):
 			x = metric.Observed(0, true)
 		case o.Against && m.Better == results.More:
 			x.Lower = 0
@@ -108,10 +113,10 @@ func Weigh(m metric.Metric, all []Observation) (e Evidence) {
 }
 
 func (o Observation) withNoise(m metric.Metric) bounded.Value {
-	if o.parts != nil {
+	if o.noisyParts != nil {
 		v := o.Value
-		v.Lower = min(v.Lower, o.parts.withNoise.Lower)
-		v.Upper = max(v.Upper, o.parts.withNoise.Upper)
+		v.Lower = min(v.Lower, o.noisyParts.Lower)
+		v.Upper = max(v.Upper, o.noisyParts.Upper)
 		return v
 	}
 	v := o.Noise.Widen(m, o.Sample)
@@ -136,6 +141,28 @@ func (e Evidence) ForComparison() (all []bounded.Value) {
 	return all
 }
 
+// Beside returns the evidence as one side of a comparison. If all its samples were measured over twice as coarsely as
+// any of the other side, that error does not affect both alike. They then keep it, as they do under a fixed bound.
+func (e Evidence) Beside(other Evidence) Evidence {
+	var resolution, floor float64
+	for _, x := range other.Samples {
+		resolution, floor = max(resolution, x.Resolution), max(floor, x.Floor)
+	}
+	isAsFine := func(x metric.Sample) bool {
+		return x.Resolution > 0 && x.Resolution <= 2*resolution && x.Floor <= 2*floor
+	}
+	if resolution == 0 || slices.ContainsFunc(e.Samples, isAsFine) {
+		return e
+	}
+	e.Samples = slices.Clone(e.Samples)
+	for i := range e.Samples {
+		x := &e.Samples[i]
+		x.Resolution = 0
+		x.Upper = max(x.Upper, x.Floor)
+	}
+	return e
+}
+
 // Median returns the median of the samples.
 func (e Evidence) Median() bounded.Value {
 	return withEstimate(bounded.Median(e.Values()), bounded.Median(e.counted))
@@ -143,7 +170,7 @@ func (e Evidence) Median() bounded.Value {
 
 // Change returns the typical difference of b from a, and its confidence interval.
 func Change(scale bounded.Scale, a, b Evidence) (bounded.Value, stats.Interval) {
-	shift, interval := scale.Shift(a.ForComparison(), b.ForComparison(), Level)
+	shift, interval := scale.Shift(a.Beside(b).ForComparison(), b.Beside(a).ForComparison(), Level)
 	counted, _ := scale.Shift(a.counted, b.counted, Level)
 	return withEstimate(shift, counted), interval
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/internal/measurement/trialpart"
 	"nines/results"
@@ -72,15 +71,15 @@ func (t Trial) Observe(m metric.Metric) Observation {
 	case m.Trial == nil:
 		return observeInjections(m, t)
 	}
-	whole := Observation{Against: slices.ContainsFunc(t, CountsAgainst), parts: &parts{complete: t.Complete()}}
-	var withNoise []metric.Part
+	whole := Observation{Against: slices.ContainsFunc(t, CountsAgainst)}
+	var samples, withNoise []metric.Part
 	var validity validitySum
 	onlyNoise := true
 	for _, part := range m.InParts(t) {
 		o := Observe(m, part.Sample, part.Trial, nil)
 		validity.add(o.validity)
 		part.Sample = o.Sample
-		whole.parts.samples = append(whole.parts.samples, part)
+		samples = append(samples, part)
 		if o.Noise != nil {
 			whole.Noise = cmp.Or(whole.Noise, o.Noise)
 			part.Value = o.withNoise(m)
@@ -89,36 +88,17 @@ func (t Trial) Observe(m metric.Metric) Observation {
 		withNoise = append(withNoise, part)
 	}
 	whole.validity = validity.Validity
-	whole.Sample = m.Joined(whole.parts.samples, t.Complete())
-	whole.parts.withNoise = m.Joined(withNoise, t.Complete()).Value
+	whole.Sample = m.Joined(samples, t.Complete())
+	whole.noisyParts = new(m.Joined(withNoise, t.Complete()).Value)
 	if !onlyNoise || whole.Against {
 		whole.Noise = nil
 	}
 	return whole
 }
 
-// parts is what an [Observation] keeps of the parts of its trial.
-type parts struct {
-	samples   []metric.Part
-	complete  bool
-	withNoise bounded.Value // the bounds of the whole, if each part allows for its own noise
-}
-
-// WithOmitted is [metric.Metric.WithOmitted] for an observation of a trial or, if episode is not nil, of an injection.
-func (o Observation) WithOmitted(m metric.Metric, trial *analysis.Summary, episode *analysis.Episode) metric.Sample {
-	if o.parts == nil {
-		return m.WithOmitted(o.Sample, trial, episode)
-	}
-	samples := slices.Clone(o.parts.samples)
-	for i, part := range samples {
-		samples[i].Sample = m.WithOmitted(part.Sample, part.Trial, nil)
-	}
-	return m.Joined(samples, o.parts.complete)
-}
-
 // WithSample returns another value of the same trial that is as reliable. It allows for the noise of one part.
 func (o Observation) WithSample(x metric.Sample) Observation {
 	o.Sample = x
-	o.parts = nil
+	o.noisyParts = nil
 	return o
 }

@@ -22,9 +22,12 @@ func ObserveTrial(m metric.Metric, trial *analysis.Summary) Observation {
 func observeInjections(m metric.Metric, trial Trial) Observation {
 	s := NewSystem("", trial)
 	var faults []Observation
+	unknown := 0
 	for _, f := range faultsOf(s.Trials) {
 		if v := s.Under(f).Value(m); v.Present() {
 			faults = append(faults, v.asObservation())
+		} else if len(v.Evidence.Values()) > 0 {
+			unknown++
 		}
 	}
 	if faults == nil {
@@ -33,8 +36,9 @@ func observeInjections(m metric.Metric, trial Trial) Observation {
 	v := combine(m, faults)
 	if m.Aggregate == metric.Median {
 		v.Value = bounded.Mean(valuesOf(v.Samples))
+		m.Aggregate = metric.Pooled // a mean, unlike a median, depends on every value
 	}
-	o := v.asObservation()
+	o := v.allowingFor(m, unknown).asObservation()
 	o.Against = slices.ContainsFunc(trial, CountsAgainst)
 	return o
 }
