@@ -13,8 +13,8 @@ type correction func(change) bool
 // reason, and describe it in docs/upgrading.md.
 func corrections() []correction {
 	return []correction{
-		// Each later part of a trial repeated the time before the first fault, which improved the values of the whole
-		// trial. The values of injections and the exit codes were right.
+		// Each part of a trial was judged as a trial, or the lead-in of each part improved the values of the whole. The
+		// values of injections and the exit codes were right.
 		func(c change) bool { return c.inParts && c.metric != "" && c.fault == "" },
 		// An SLO outage could be shorter than its downtime, or count the rounds of write probes while reads were served.
 		func(c change) bool { return strings.Contains(c.metric, "slo_outage") || c.metric == "out_slo_ms" },
