@@ -127,6 +127,9 @@ func TestEpisodesEndWithRecovery(t *testing.T) {
 						t.Errorf("episode %d was seen to have recovered %v after it had, want %v to 1.1 s", i, took, least)
 					}
 				}
+				if at := got.Faults[0].Start - got.Facts.Episodes.Delay; at != cfg.Faults[0].At {
+					t.Errorf("without its recorded delay, the first episode began at %v", at)
+				}
 				d := got.Facts.Duration
 				if want := got.Faults[n-1].Recovered + time.Second; d != want || got.Facts.Episodes.Left != 0 || count.last >= d {
 					t.Errorf("measured for %v, want %v; the last operation was due at %v; %+v", d, want, count.last, got.Facts.Episodes)

@@ -102,14 +102,15 @@ type Episode struct {
 // A Sample is a metric's value in one trial or episode.
 type Sample struct {
 	bounded.Value
-	Base       float64 // the denominator: requests for an error rate, acknowledged writes for lost writes
-	Resolution float64 // the largest measurement error, in the metric's unit; 0 if negligible
-	Floor      float64 // smaller values are measured as 0
-	Shared     float64 // the longest outage that counts for a later fault, although this one was still active
-	Weak       bool    // a percentile that rests on few independent operations
-	Doubt      string  // the [analysis.Outage].Reason of the longest uncounted gap in Upper, if there is one
-	AtMost     bool    // the estimate is only an upper bound: an availability whose downtime is censored
-	Unprobed   bool    // it is censored because the probes did not cover every shard
+	Base         float64 // the denominator: requests for an error rate, acknowledged writes for lost writes
+	Resolution   float64 // the largest measurement error, in the metric's unit; 0 if negligible
+	Floor        float64 // smaller values are measured as 0
+	Shared       float64 // the longest outage that counts for a later fault, although this one was still active
+	Weak         bool    // a percentile that rests on few independent operations
+	Doubt        string  // the [analysis.Outage].Reason of the longest uncounted gap in Upper, if there is one
+	AtMost       bool    // the estimate is only an upper bound: an availability whose downtime is censored
+	Unprobed     bool    // it is censored because the probes did not cover every shard
+	Inapplicable bool    // it has no value, and lacks none
 }
 
 // Of is a sample that has only a value.
@@ -122,6 +123,9 @@ func Observed[T ~float64 | ~int | ~uint64](value T, censored bool) Sample {
 
 // None is the sample of a trial or episode that does not have the metric.
 func None() Sample { return Sample{Value: bounded.None()} }
+
+// Inapplicable is like [None], for a subset of the requests that a trial does not have. Its value is not unknown.
+func Inapplicable() Sample { return Sample{Value: bounded.None(), Inapplicable: true} }
 
 // share is the sample of a fraction.
 func share[T ~uint32 | ~uint64](part, whole T) Sample {
@@ -145,7 +149,7 @@ func (x Sample) ForComparison() bounded.Value {
 // IsUnknown reports whether a sample lacks a value that it should have. Only other absent values may be left out of an
 // aggregate.
 func (m Metric) IsUnknown(x Sample) bool {
-	return !x.Present() && (m.Missing == NotMeasured || m.Missing == TooFewSamples || x.Censored)
+	return !x.Present() && !x.Inapplicable && (m.Missing == NotMeasured || m.Missing == TooFewSamples || x.Censored)
 }
 
 // Unbounded returns a value with the bounds of any value that the metric can have.

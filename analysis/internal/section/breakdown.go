@@ -42,7 +42,7 @@ func byKind(r *Report) Table {
 				if at := slices.IndexFunc(s.ByKind, func(k analysis.KindOut) bool { return k.Kind == kind }); at >= 0 {
 					return read(&s.ByKind[at])
 				}
-				return metric.None()
+				return metric.Inapplicable()
 			})
 		}
 		return []metric.Metric{
@@ -88,7 +88,7 @@ func (p requestSubset) metric(id metric.ID, read func(*analysis.Share) metric.Sa
 		if at := slices.IndexFunc(s.Shares, func(x analysis.Share) bool { return p == requestSubset{x.Kind, x.Node, x.Phase} }); at >= 0 {
 			return read(&s.Shares[at])
 		}
-		return metric.None()
+		return metric.Inapplicable()
 	})
 }
 

@@ -51,7 +51,7 @@ func (p period) metrics() []metric.Metric {
 			if u := p.of(s); u != nil {
 				return metric.Sample{Value: bounded.Exact(read(u)), Base: float64(u.Counts.Due)}
 			}
-			return metric.None()
+			return metric.Inapplicable()
 		})
 	}
 	ratio := func(part, whole uint64) float64 { return float64(part) / float64(whole) }

@@ -2,6 +2,7 @@ package view
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"nines/analysis/internal/bounded"
@@ -33,7 +34,7 @@ func aggregate(m metric.Metric, all []Observation) Value {
 }
 
 // allowingFor widens the bounds of an aggregate for further samples whose values are unknown. The estimate stays that
-// of the known ones, and is censored if the others can only raise it.
+// of the known ones, and is censored if the others can only raise it, and without limit.
 func (v Value) allowingFor(m metric.Metric, unknown int) Value {
 	if unknown == 0 || !v.Present() {
 		return v
@@ -48,7 +49,7 @@ func (v Value) allowingFor(m metric.Metric, unknown int) Value {
 	case metric.Median:
 		with = bounded.Median(append(valuesOf(v.Samples), slices.Repeat([]bounded.Value{anything}, unknown)...))
 	}
-	v.Censored = v.Censored || with.Censored && with.Estimate == v.Estimate
+	v.Censored = v.Censored || math.IsInf(with.Upper, 1) && with.Estimate == v.Estimate
 	v.Lower, v.Upper = min(v.Lower, with.Lower), max(v.Upper, with.Upper)
 	return v
 }

@@ -37,7 +37,7 @@ func RegionLatencyOf(region string, baseline bool) RegionLatency {
 			at := slices.IndexFunc(s.ByRegion, func(l analysis.RegionLatency) bool { return l.Region == region })
 			switch {
 			case at < 0:
-				return metric.None()
+				return metric.Inapplicable()
 			case baseline:
 				return metric.Latency(&s.ByRegion[at].Steady, q)
 			}

@@ -1,10 +1,14 @@
 package view
 
 import (
+	"math"
 	"math/rand/v2"
 	"testing"
+	"time"
 
+	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/recordtest"
 	"nines/internal/test/testenv"
 )
 
@@ -34,8 +38,22 @@ func TestUnknownSamplesStayInTheBounds(t *testing.T) {
 }
 
 func TestSampleThatDoesNotApplyIsLeftOut(t *testing.T) {
-	got := aggregate(metric.InDoubtTotal.Metric(), []Observation{{Sample: metric.Of(3.0)}, {Sample: metric.None()}})
-	if got.Value != metric.Of(3.0).Value || got.Excluded != 0 {
-		t.Errorf("got %+v with %d excluded, want exactly 3", got.Value, got.Excluded)
+	for id, absent := range map[metric.ID]metric.Sample{metric.InDoubtTotal: metric.None(), metric.Requests: metric.Inapplicable()} {
+		got := aggregate(id.Metric(), []Observation{{Sample: metric.Of(3.0)}, {Sample: absent}})
+		if got.Value != metric.Of(3.0).Value || got.Excluded != 0 {
+			t.Errorf("%s is %+v with %d excluded, want exactly 3", id, got.Value, got.Excluded)
+		}
+	}
+}
+
+// No request succeeded during the second fault, so its latency may be anything.
+func TestFaultWithoutAValueStaysInTheBoundsOfItsTrial(t *testing.T) {
+	failover := recordtest.Failover{Length: 9 * time.Second, Outage: time.Second, Service: time.Millisecond}
+	in := recordtest.Failovers(failover, failover)
+	in.Faults[1].Fault = "another"
+	trial := analysis.Analyze(in, analysis.Options{})
+	trial.Episodes[1].Latency = nil
+	if got := ObserveTrial(metric.FaultP99.Metric(), &trial); !got.Present() || !math.IsInf(got.Upper, 1) {
+		t.Errorf("got %+v, want an estimate without an upper bound", got.Value)
 	}
 }
