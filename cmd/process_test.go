@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -241,7 +242,7 @@ func TestReportRefuses(t *testing.T) {
 		if code != exit.Usage || out != "" || !strings.Contains(errs, dir) || !strings.Contains(errs, filepath.Base(path)) {
 			t.Errorf("%s: exit code %d: %s", c.name, code, errs)
 		}
-		messages.Check(t, c.name, errs)
+		messages.Check(t, c.name, regexp.MustCompile(`\d+ of its \d+`).ReplaceAllString(errs, "N of its N")) // the sizes vary by machine
 		for i, b := range derived(t, dir).text {
 			if !bytes.Equal(b, before.text[i]) {
 				t.Errorf("%s: refused, and changed %s", c.file, before.paths[i])

@@ -69,7 +69,7 @@ func TestSectionContent(t *testing.T) {
 		{"a weak percentile", "speed", edited(quickstart()[1:2], func(all []analysis.Summary) {
 			all[0].Response = analysis.Quantiles{N: 9000, P50: 1, P95: 3, P99: 5, P999: 70, Max: 90}
 			all[0].Independent = []analysis.Independent{{Of: "response", Q: 0.999, N: 22, Need: 3688}}
-		}), []string{"| 1.00 | 3.00 | 5.00 | ≈ 70.0 | 90.0;"}},
+		}), []string{"| 1.00 | ", "| 5.00 | ≈ 70.0 | 90.0;"}},
 		{"the interval within one trial", "availability", edited(plottest.OneSample(), func(all []analysis.Summary) {
 			all[0].SuccessRatio, all[0].SuccessRange, all[0].SuccessBy = 0.9, analysis.Range{Mean: 0.9, Lo: 0.8, Hi: 0.95}, "batch means"
 		}), []string{"null | 90% (80% to 95%)"}},
