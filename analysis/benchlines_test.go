@@ -21,7 +21,7 @@ func TestBenchLines(t *testing.T) {
 	other := good
 	other.Facts.System = "raft/lease"
 	path := filepath.Join(t.TempDir(), results.BenchFile)
-	if err := results.WriteBench(path, results.Machine{}, BenchLines([]Summary{good, bad, good, unverified, other})); err != nil {
+	if err := results.WriteBench(path, new(results.Manifest), BenchLines([]Summary{good, bad, good, unverified, other})); err != nil {
 		t.Fatal(err)
 	}
 	f, err := os.Open(path)

@@ -35,7 +35,11 @@ func Known(dir, by string) (s Summary, ok bool) {
 	if err != nil {
 		return Summary{}, false
 	}
-	if stamp, err := stampOf(dir, by, &facts, records); err != nil || stamp != string(stored) || results.ReadTrialSummary(dir, &s) != nil {
+	if stamp, err := stampOf(dir, by, &facts, records); err != nil || stamp != string(stored) {
+		return Summary{}, false
+	}
+	// Another build may have replaced the summary just before this one stamped it.
+	if results.ReadTrialSummary(dir, &s) != nil || s.By != by {
 		return Summary{}, false
 	}
 	return s, true

@@ -18,6 +18,7 @@ import (
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
+	"nines/internal/comparison/scorecard"
 	"nines/internal/test/testenv"
 	"nines/results"
 )
@@ -194,6 +195,7 @@ func judgeDamage(d damage, truth, got verdict) string {
 		return "the first lines do not name the trial: " + firstLines
 	case d.isEvidence():
 	case got.code == exit.Usage && d.trial() == "" && got.passed == nil && strings.Contains(got.output, filepath.Base(d.path)):
+	case got.code == exit.Usage && d.path == scorecard.File && d.how == "deleted": // nothing else marks the directory as a scorecard
 	case got.code != truth.code || !slices.Equal(got.passed, truth.passed):
 		return fmt.Sprintf("exit code %d with %d passes, want %d with %d: %s", got.code, len(got.passed), truth.code, len(truth.passed), firstLines)
 	}
@@ -206,6 +208,21 @@ func on(args ...string) func(string) []string {
 		all[slices.Index(all, "DIR")] = dir
 		return all
 	}
+}
+
+// unpackRelease returns a directory with the results that a release recorded.
+func unpackRelease(t *testing.T, release string) string {
+	t.Helper()
+	archive, err := zip.OpenReader("../analysis/report/testdata/releases/" + release + ".zip")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer archive.Close()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, archive); err != nil {
+		t.Fatal(err)
+	}
+	return dir
 }
 
 func TestDamageNeverPasses(t *testing.T) {
@@ -225,6 +242,39 @@ func TestDamageNeverPasses(t *testing.T) {
 			gate{"compare", on("compare", run, "DIR"), slices.Concat(fixed, relative)},
 			gate{"compare with it as the baseline", on("compare", "DIR", run), relative},
 			gate{name: "project", args: on("project", "DIR", "--years", "10", "--json")})
+	})
+	t.Run("every output of a run", func(t *testing.T) {
+		run := filepath.Join(t.TempDir(), "run")
+		exitsWith(t, exit.OK, append(failover, "--out", run, "--threshold", "write_downtime < 1h")...)
+		trial := resultdir.TrialPath(run, "raft-2")
+		if err := os.Remove(filepath.Join(trial, results.EventsFile)); err != nil {
+			t.Fatal(err)
+		}
+		const damage = "events.jsonl is missing"
+		terminal, _ := exitsWith(t, exit.Invalid, "report", run)
+		_, refusal := exitsWith(t, exit.Usage, "run", "--resume", run)
+		outputs := map[string]string{"the terminal": terminal, "the refusal to resume": refusal}
+		for _, name := range []string{results.TablesFile, results.BenchFile, results.EpisodesFile} {
+			outputs[name] = textOf(t, run, name)
+		}
+		for name, text := range outputs {
+			if !strings.Contains(joinWords(text[:min(len(text), 400)]), damage) {
+				t.Errorf("%s does not begin with the damage:\n%.400s", name, text)
+			}
+		}
+		if page := textOf(t, run, results.ReportFile); !strings.Contains(page, damage) || !strings.Contains(page, "0 passed, 0 failed, 1 inconclusive") {
+			t.Error("the page lacks the damage, or still has the recorded pass")
+		}
+		if err := os.RemoveAll(trial); err != nil {
+			t.Fatal(err)
+		}
+		if out, _ := exitsWith(t, exit.OK, "run", "--resume", run); strings.Contains(out, "Incomplete") {
+			t.Errorf("the resumed run says:\n%s", out)
+		}
+	})
+	t.Run("a scorecard", func(t *testing.T) {
+		dir := filepath.Join(unpackRelease(t, "cb5e9d9f"), "scorecard")
+		wantNoFalsePass(t, dir, []string{"deleted"}, report)
 	})
 	t.Run("a trial", func(t *testing.T) {
 		run := filepath.Join(t.TempDir(), "run")
@@ -261,16 +311,7 @@ func TestDamageNeverPasses(t *testing.T) {
 		wantNoFalsePass(t, filepath.Join(dir, "out"), anyWay, report)
 	})
 	t.Run("an earlier release", func(t *testing.T) {
-		archive, err := zip.OpenReader("../analysis/report/testdata/releases/3258aaef.zip")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer archive.Close()
-		dir := t.TempDir()
-		if err := os.CopyFS(dir, archive); err != nil {
-			t.Fatal(err)
-		}
-		run, baseline := filepath.Join(dir, "protocols"), filepath.Join(t.TempDir(), "baseline")
+		run, baseline := filepath.Join(unpackRelease(t, "3258aaef"), "protocols"), filepath.Join(t.TempDir(), "baseline")
 		if err := os.CopyFS(baseline, os.DirFS(run)); err != nil {
 			t.Fatal(err)
 		}

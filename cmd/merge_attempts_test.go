@@ -61,9 +61,10 @@ func TestAttemptsAtASliceOfARun(t *testing.T) {
 	wantCode(t, exit.OK, "run", "s.yaml", "--set", "faults[0].fault=kill(all)", "--out", "slow")
 	wantCode(t, exit.Invalid, "run", "s.yaml", "--rate", "10", "--out", "sparse")
 	const good, slow, invalid = "in/a/trials/raft-1", "slow/trials/raft-1", "sparse/trials/raft-1"
+	const deleted = "deleted after it had finished"
 	replaceDir(t, "good", good)
 	for _, c := range []struct {
-		first, second string // the trial raft-1 of each attempt
+		first, second string // the trial raft-1 of each attempt, or "" if it did not finish
 		code          int
 		used          string
 	}{
@@ -72,11 +73,21 @@ func TestAttemptsAtASliceOfARun(t *testing.T) {
 		{invalid, "good", exit.OK, "attempt 2 (in/a): used for raft-1"},
 		{invalid, "", exit.Invalid, "attempt 2 (in/a): not used"},
 		{"", "", exit.Invalid, "nines run --resume in/a"},
+		{deleted, "good", exit.Usage, "attempt 1 at slice 1/1 (in/z) may have had a failure"},
 		{"good", slow, exit.Breached, "attempt 2 (in/a): used for raft-1 (a breach of 'write_downtime < 4s')"},
 		{slow, "good", exit.Breached, "attempt 1 (in/z): used for raft-1 (a breach of 'write_downtime < 4s') and raft-2"},
 	} {
-		replaceDir(t, resultdir.TrialPath("in/z", "raft-1"), c.first)
-		replaceDir(t, good, c.second)
+		for dir, from := range map[string]string{"in/z": c.first, "in/a": c.second} {
+			state := results.Done
+			switch from {
+			case "":
+				state = results.Planned
+			case deleted:
+				from = ""
+			}
+			replaceDir(t, resultdir.TrialPath(dir, "raft-1"), from)
+			editJSON(t, filepath.Join(dir, results.ManifestFile), func(m *results.Manifest) { m.Trials[0].State = state })
+		}
 		before := fingerprints(t, "in")
 		wantPrinted(t, wantCode(t, c.code, "merge", "in/a", "in/z", "--out", t.TempDir()), c.used)
 		if !maps.Equal(before, fingerprints(t, "in")) {

@@ -36,8 +36,14 @@ type Measured struct {
 // so that benchstat can compare runs. Each trial is one line, and the repeats of a matrix cell share a
 // name. Values that are not finite are omitted, because the format has no infinity and a missing value
 // is not zero.
-func WriteBench(path string, m Machine, lines []BenchLine) error {
+func WriteBench(path string, run *Manifest, lines []BenchLine) error {
+	m := &run.Machine
 	return WriteFile(path, func(w io.Writer) error {
+		if why := run.Incomplete(); why != "" { // with its capital letter, the line is no configuration, and benchstat skips it
+			if _, err := fmt.Fprintln(w, "Incomplete:", oneLine(why)); err != nil {
+				return err
+			}
+		}
 		if _, err := fmt.Fprintf(w, "goos: %s\ngoarch: %s\npkg: nines\n", runtime.GOOS, runtime.GOARCH); err != nil {
 			return err
 		}

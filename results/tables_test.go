@@ -72,7 +72,7 @@ func TestNoFormulas(t *testing.T) {
 // TestBench parses the file with benchstat's own reader.
 func TestBench(t *testing.T) {
 	path := filepath.Join(t.TempDir(), BenchFile)
-	err := WriteBench(path, Machine{CPU: "a CPU @ 3 GHz"}, []BenchLine{{
+	err := WriteBench(path, &Manifest{Machine: Machine{CPU: "a CPU @ 3 GHz"}}, []BenchLine{{
 		Name:   []Setting{{"system", "etcdraft"}, {"nodes", "3"}, {"empty", ""}, {"fault", "partition(leader | rest), every 10 s-4"}},
 		Values: []Measured{{1234.5, "ops/s"}, {math.Inf(1), "p99-response-ms"}, {math.NaN(), "p50-response-ms"}, {0, "gap-max-ms"}},
 	}})

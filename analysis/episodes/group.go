@@ -13,9 +13,10 @@ import (
 
 // A Set holds the episodes of one or more runs. It is stored as episodes.json.
 type Set struct {
-	Schema int     `json:"schema"`
-	Level  float64 `json:"level"` // confidence level of all intervals
-	Groups []Group `json:"groups"`
+	Schema     int     `json:"schema"`
+	Incomplete string  `json:"incomplete,omitempty"` // see [results.Manifest.Incomplete]
+	Level      float64 `json:"level"`                // confidence level of all intervals
+	Groups     []Group `json:"groups"`
 }
 
 // A Group summarizes the episodes that have the same key. Each metric covers its valid values, from the effective

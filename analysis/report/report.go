@@ -134,7 +134,9 @@ func Write(dir string, m results.Manifest, summaries []analysis.Summary, b Besid
 	page.Go(func() { html, pageErr = render.RunPage(r, dir) })
 	tables, err := render.RunMarkdown(r)
 	if err == nil {
-		err = errors.Join(write(filepath.Join(dir, results.TablesFile), tables), episodes.Of(summaries).Write(filepath.Join(dir, results.EpisodesFile)))
+		set := episodes.Of(summaries)
+		set.Incomplete = m.Incomplete()
+		err = errors.Join(write(filepath.Join(dir, results.TablesFile), tables), set.Write(filepath.Join(dir, results.EpisodesFile)))
 	}
 	if !b.NoChartFiles {
 		err = errors.Join(err, writeCharts(filepath.Join(dir, results.ChartsDir), r))

@@ -174,7 +174,9 @@ func (c *Request) systems(ctx context.Context, notes io.Writer) (all []project.S
 		set, err := resultdir.Published(run.Run)
 		if set != nil && err == nil {
 			fmt.Fprintf(notes, "%s has no trial directories, so outages of only reads or only writes are not counted\n", name)
-			others = append(others, c.published(name, set)...)
+			if others = append(others, c.published(name, set)...); set.Incomplete != "" {
+				lacks = append(lacks, fmt.Sprintf("in %s, %s", name, set.Incomplete))
+			}
 			continue
 		}
 		if err := cmp.Or(err, run.NeedTrials("project")); err != nil {

@@ -3,6 +3,7 @@ package resultdir
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -63,6 +64,12 @@ func LocateTrial(path, name string) (dir string, err error) {
 
 func isTrial(dir string) bool {
 	return IsFile(filepath.Join(dir, results.FactsFile)) || IsFile(filepath.Join(dir, results.FilesFile))
+}
+
+// HasTrials reports whether a directory has trials, even if it has lost its manifest.
+func HasTrials(dir string) bool {
+	trials, _ := fs.Glob(os.DirFS(dir), results.TrialsDir+"/*/"+results.FactsFile) // the pattern is valid
+	return trials != nil
 }
 
 // IsFile reports whether there is a file at path.

@@ -81,7 +81,7 @@ func writeReport(run *results.Run, all []analysis.Summary, beside report.Beside)
 		return nil, err
 	}
 	m := run.Manifest()
-	if err := results.WriteBench(run.Path(results.BenchFile), m.Machine, report.BenchLines(all)); err != nil {
+	if err := results.WriteBench(run.Path(results.BenchFile), &m, report.BenchLines(all)); err != nil {
 		return nil, err
 	}
 	if m.Search != nil {

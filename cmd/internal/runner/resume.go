@@ -168,6 +168,11 @@ func pendingIn(dir string, outside ...scenario.SystemEntry) (all []Pending, err 
 		if r.Scenario, err = resumableScenario(r.resumed, results.ThisMachine(dir), outside...); err != nil {
 			return nil, err
 		}
+		for _, trial := range r.resumed.TrialDirs() {
+			if _, err := results.Verify(trial); err != nil {
+				return nil, exit.BadInput(fmt.Errorf("%w: restore the files, or move that directory elsewhere to run the trial again", err))
+			}
+		}
 		share := resultdir.ShareOf(r.resumed)
 		r.slice = share.Slice
 		if _, r.Trials, err = splitComplete(dir, share.Of(assembly.Plan(r.Scenario))); err != nil {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -205,7 +204,7 @@ func refreshStep(ctx context.Context, dir string) (*results.Run, []analysis.Summ
 
 // openStep summarizes the complete trials of a step. A step that has not started has none.
 func openStep(ctx context.Context, dir string) (*results.Run, []analysis.Summary, error) {
-	if _, err := os.Stat(filepath.Join(dir, results.ManifestFile)); errors.Is(err, fs.ErrNotExist) {
+	if !resultdir.IsFile(filepath.Join(dir, results.ManifestFile)) && !resultdir.HasTrials(dir) {
 		return nil, nil, nil
 	}
 	run, err := resultdir.Open(ctx, dir)

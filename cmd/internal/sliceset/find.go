@@ -140,7 +140,8 @@ func (f *finder) search(ctx context.Context, dir string) error {
 		return nil
 	case in.Kind != "":
 		return nil
-	case hasLostManifest(dir): // another attempt at the slice must not take its place unnoticed
+	case resultdir.HasTrials(dir) && !resultdir.IsFile(filepath.Join(dir, MarkerFile)): // an interrupted merge has no manifest either
+		// Another attempt at the slice must not take its place unnoticed.
 		return fmt.Errorf("%s has trials, but its %s is missing: restore it, or leave that directory out", dir, results.ManifestFile)
 	}
 	entries, err := os.ReadDir(dir)
@@ -165,12 +166,6 @@ func (f *finder) search(ctx context.Context, dir string) error {
 		}
 	}
 	return nil
-}
-
-// hasLostManifest reports whether a directory without a manifest has trials, and is not that of an interrupted merge.
-func hasLostManifest(dir string) bool {
-	trials, _ := fs.Glob(os.DirFS(dir), results.TrialsDir+"/*/"+results.FactsFile) // the pattern is valid
-	return trials != nil && !resultdir.IsFile(filepath.Join(dir, MarkerFile))
 }
 
 func (f *finder) searchArchive(ctx context.Context, path string, info fs.FileInfo) error {
