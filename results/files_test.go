@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"nines/bench"
 	"nines/internal/base/quorum"
@@ -16,7 +17,7 @@ import (
 // recordedTrial returns the directory of a trial with two faults, and the positions of its nodes.
 func recordedTrial(t *testing.T, f Facts) string {
 	t.Helper()
-	run, err := Create(filepath.Join(t.TempDir(), "run"), Manifest{Machine: Machine{CPU: "of the run"}})
+	run, err := Create(filepath.Join(t.TempDir(), "run"), Manifest{Scenario: "faults: [{at: 8s}]", Machine: Machine{CPU: "of the run"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +28,7 @@ func recordedTrial(t *testing.T, f Facts) string {
 	if err := trial.RecordPositions([]Positions{{Applied: []uint64{1}}}); err != nil {
 		t.Fatal(err)
 	}
-	dir, err := trial.Finish(f, []bench.Interval{{Fault: "kill(n1)"}, {Fault: "kill(n2)"}}, nil)
+	dir, err := trial.Finish(f, []bench.Interval{{Fault: "kill(n1)", Start: 8300 * time.Millisecond}, {Fault: "kill(n2)"}}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,6 +116,16 @@ func TestReplaceFactsHidesNoDamage(t *testing.T) {
 	replaced := ReplaceFacts(dir, &Facts{Schema: FactsSchema})
 	if _, err := Verify(dir); err == nil || replaced == nil {
 		t.Errorf("replaced with %v, and verified with %v", replaced, err)
+	}
+}
+
+func TestDelayOfALaterPartIsMigrated(t *testing.T) {
+	for axis, want := range map[string]time.Duration{"rate": 300 * time.Millisecond, "at": 0} {
+		f := Facts{Episodes: &Episodes{Part: 2}, Variant: []Variable{{axis, "1"}}}
+		got, err := ReadFacts(asSchema1(t, recordedTrial(t, f), f))
+		if err != nil || got.Episodes.Delay != want {
+			t.Errorf("with the axis %s: %+v, %v", axis, got.Episodes, err)
+		}
 	}
 }
 

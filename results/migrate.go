@@ -28,7 +28,7 @@ func ReadFacts(dir string) (Facts, error) {
 	}
 	if f.Schema == 1 {
 		f.inferFromNames()
-		f.inferFromRun(filepath.Join(dir, "..", ".."))
+		f.inferFromRun(dir)
 	}
 	return f, nil
 }
@@ -74,28 +74,48 @@ func UndeclaredQuorum(adapter string, settings map[string]string) quorum.Rule {
 	return quorum.Rule{}
 }
 
-// inferFromRun fills in what schema 1 stated only in the manifest of the run in dir.
+// inferFromRun fills in what schema 1 stated only in the manifest of the run that has the trial in dir.
 func (f *Facts) inferFromRun(dir string) {
 	lacksScenario := f.Scenario == nil && f.Host != Endpoints
-	if f.Machine != (recordvalues.Machine{}) && !lacksScenario {
+	lacksDelay := f.Episodes != nil && f.Episodes.Part > 1 && f.Episodes.Delay == 0
+	if f.Machine != (recordvalues.Machine{}) && !lacksScenario && !lacksDelay {
 		return
 	}
-	run, err := Open(dir)
+	run, err := Open(filepath.Join(dir, "..", ".."))
 	if err != nil { // the trial was copied out of its run
 		return
 	}
 	f.Machine = cmp.Or(f.Machine, run.trialMachine())
+	var fields map[string]any
+	if root, err := tree.Parse(ManifestFile, []byte(run.manifest.Scenario)); err != nil || root == nil || root.Decode(&fields) != nil {
+		return
+	}
 	if lacksScenario {
-		f.Scenario = conditionsIn(run.manifest.Scenario, f.Virtual)
+		f.Scenario = conditionsIn(fields, f.Virtual)
+	}
+	if lacksDelay {
+		f.Episodes.Delay = f.firstDelay(dir, fields)
 	}
 }
 
-// conditionsIn returns the conditions that the text of a scenario states, or nil if it has no fields.
-func conditionsIn(scenario string, virtual bool) *recordvalues.Scenario {
-	var fields map[string]any
-	if root, err := tree.Parse(ManifestFile, []byte(scenario)); err != nil || root == nil || root.Decode(&fields) != nil {
-		return nil
+// firstDelay returns how long after its time in the scenario the first fault began, or 0 if that is unknown.
+func (f *Facts) firstDelay(dir string, scenario map[string]any) time.Duration {
+	steps, _ := scenario["faults"].([]any)
+	faults, _ := ReadFaults(filepath.Join(dir, FaultsFile)) // [Verify] reports damage
+	mayVaryTime := func(v Variable) bool { return v.Name == "at" || strings.HasPrefix(v.Name, "faults") }
+	if len(steps) == 0 || len(faults) == 0 || slices.ContainsFunc(f.Variant, mayVaryTime) {
+		return 0
 	}
+	step, _ := steps[0].(map[string]any)
+	at, err := time.ParseDuration(fmt.Sprint(step["at"]))
+	if err != nil {
+		return 0
+	}
+	return max(0, faults[0].Start-at)
+}
+
+// conditionsIn returns the conditions that the fields of a scenario state.
+func conditionsIn(fields map[string]any, virtual bool) *recordvalues.Scenario {
 	if fields["matrix"] != nil && fields["disk"] == nil { // such a scenario omits the default disk, which depends on the time
 		fields["disk"] = map[string]any{"kind": "files"}
 		if virtual {
