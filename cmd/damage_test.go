@@ -111,7 +111,7 @@ func (g gate) run(t *testing.T, dir string) (v verdict) {
 	}
 	out, errs, code := nines(t, args...)
 	if out == "" { // only the error can name the damage, after any warnings about the thresholds
-		errs = errs[max(0, strings.LastIndex(errs, "nines: ")):]
+		errs = errs[strings.LastIndex(errs, "\nnines: ")+1:]
 	}
 	if v.code, v.output = code, out+errs; g.thresholds != nil {
 		for name, outcome := range junitOutcomes(t, junit) {
@@ -195,7 +195,8 @@ func judgeDamage(d damage, truth, got verdict) string {
 		return "the first lines do not name the trial: " + firstLines
 	case d.isEvidence():
 	case got.code == exit.Usage && d.trial() == "" && got.passed == nil && strings.Contains(got.output, filepath.Base(d.path)):
-	case got.code == exit.Usage && d.path == scorecard.File && d.how == "deleted": // nothing else marks the directory as a scorecard
+	case got.code == exit.Usage && d.how == "deleted" && (d.path == scorecard.File || d.path == results.SeriesFile):
+		// Nothing else marks the directory as results, so the error cannot say which file it has lost.
 	case got.code != truth.code || !slices.Equal(got.passed, truth.passed):
 		return fmt.Sprintf("exit code %d with %d passes, want %d with %d: %s", got.code, len(got.passed), truth.code, len(truth.passed), firstLines)
 	}
