@@ -207,9 +207,9 @@ func TestKilled(t *testing.T) {
 	if got := clitest.TrialStates(t, dir); got != "null-1 done, single-1 planned" {
 		t.Errorf("trials: %s", got)
 	}
-	_, errs, code := nines(t, "report", dir, "-q")
-	if clitest.WantCompleted(t, dir, code, errs); reported(t, dir) != "null-1" {
-		t.Errorf("reported %s, want null-1", reported(t, dir))
+	_, errs := exitsWith(t, exit.Invalid, "report", dir, "-q")
+	if reported(t, dir) != "null-1" || !strings.Contains(errs, "single-1 did not finish") {
+		t.Errorf("reported %s, want null-1 and a warning about single-1:\n%s", reported(t, dir), errs)
 	}
 }
 
