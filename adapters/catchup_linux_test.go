@@ -182,7 +182,7 @@ func compareCatchUp(t *testing.T, scenario string, adapter server.Server, widest
 	var got time.Duration
 	for _, r := range e.Redundancy.Replicas {
 		if r.Node == "n3" {
-			got = duration(r.Lacking - down).Truncate(time.Millisecond) // without the rounding error of the difference
+			got = duration(r.Lacking - down)
 		}
 	}
 	// The trial sees positions only when it polls, and a status may be older still.
@@ -192,7 +192,9 @@ func compareCatchUp(t *testing.T, scenario string, adapter server.Server, widest
 	most := end - healed - timeWithin(inSync, slack, healed, end)
 	t.Logf("n3 was out of sync for %v ± %v after healing; according to %d polls of it and %d of the leader, for %v to %v",
 		got, slack, len(replica), len(leader), least, most)
-	if got < least || got > most {
+	// If n3 never catches up, all three values are the rest of the trial, and differ only by the rounding of a summary's times.
+	const rounding = time.Millisecond
+	if got < least-rounding || got > most+rounding {
 		t.Errorf("n3 was out of sync for %v, want %v to %v as the client measured", got, least, most)
 	}
 	// The scenario ensures this, so the test can fail even if a busy machine leaves the client with too few polls.
