@@ -42,7 +42,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # some tests read the commits of earlier releases
+          fetch-depth: 0 # a test builds the last release
           persist-credentials: false
 
       # Git refuses a repository of another user, and go build then fails to record the revision.

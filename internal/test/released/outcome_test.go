@@ -142,12 +142,3 @@ func (o outcome) hasParts() bool {
 	parts, _ := filepath.Glob(filepath.Join(o.Dir, results.TrialsDir, "*-[0-9].2")) // the pattern is well-formed
 	return len(parts) > 0
 }
-
-// hasWorkloadOutage reports whether a trial of a system has an outage that only the workload saw.
-func (o outcome) hasWorkloadOutage(system string) bool {
-	summaries, _ := filepath.Glob(filepath.Join(o.Dir, results.TrialsDir, system+"-[0-9]*", results.TrialSummaryFile))
-	return slices.ContainsFunc(summaries, func(name string) bool {
-		text, err := os.ReadFile(name)
-		return err == nil && strings.Contains(string(text), `"workload_only_ms"`)
-	})
-}

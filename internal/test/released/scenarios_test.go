@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// generateScenario returns a scenario in virtual time. It uses only fields that cb5e9d9f already had, and only systems
+// generateScenario returns a scenario in virtual time. It uses only fields that the last release has, and only systems
 // whose histories repeat exactly.
 func generateScenario(seed uint64) string {
 	random := rand.New(rand.NewPCG(seed, 0))

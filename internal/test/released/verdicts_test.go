@@ -16,28 +16,21 @@ import (
 
 var (
 	fromFlag = flag.String("from", "", "the commit to compare with, or the absolute path of its binary; by default the last release")
-	toFlag   = flag.String("to", "", "a commit to test instead of -tree or -binary")
+	toFlag   = flag.String("to", "", "the commit to test, or the absolute path of its binary; by default the working tree")
 )
 
-const comparedScenarios = 40
+const (
+	lastRelease       = "3258aaef"
+	comparedScenarios = 40
+)
 
 // TestSameVerdictsAsTheLastRelease runs generated scenarios with both versions: first without thresholds, and then with
 // thresholds on every metric. The first run of the earlier version is the baseline of both.
 func TestSameVerdictsAsTheLastRelease(t *testing.T) {
 	testenv.Search(t)
 	testenv.Integration(t)
-	releases := testenv.Releases()
-	earlier := cmp.Or(*fromFlag, releases[len(releases)-1])
-	if !filepath.IsAbs(earlier) {
-		earlier = build(t, testenv.Sources(t, *treeFlag, earlier))
-	}
-	var later string
+	earlier, later := binaryOf(t, cmp.Or(*fromFlag, lastRelease)), binaryOf(t, *toFlag)
 	var corrected []correction
-	if *toFlag != "" {
-		later = build(t, testenv.Sources(t, *treeFlag, *toFlag))
-	} else {
-		later = binaryUnderTest(t)
-	}
 	if *fromFlag == "" && *toFlag == "" {
 		corrected = corrections()
 	}
@@ -83,8 +76,6 @@ type change struct {
 	subject string // the system, and perhaps a fault
 	was, is string
 	inParts bool // a trial of the run had several parts
-
-	workloadOutage bool // only the workload saw some outage of the system
 }
 
 func changesBetween(was, is outcome, bounds []bound) (all []change) {
@@ -99,10 +90,7 @@ func changesBetween(was, is outcome, bounds []bound) (all []change) {
 		for _, subject := range slices.Compact(subjects) {
 			if before[subject] != after[subject] {
 				from, to := cmp.Or(before[subject], absent), cmp.Or(after[subject], absent)
-				c := change{bound: b, subject: subject, was: string(from), is: string(to), inParts: inParts}
-				system, _, _ := strings.Cut(subject, ", ")
-				c.workloadOutage = is.hasWorkloadOutage(system)
-				all = append(all, c)
+				all = append(all, change{bound: b, subject: subject, was: string(from), is: string(to), inParts: inParts})
 			}
 		}
 	}
