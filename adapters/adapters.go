@@ -2,7 +2,7 @@
 // subpackage. The code that in-process systems share is in package replica, and the environments that
 // they run in are under host.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package adapters
 
 import (

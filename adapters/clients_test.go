@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"nines/adapters"
-	"nines/adapters/server/clients"
 )
 
 // Every server has a client, also for existing clusters if it supports them.
@@ -20,10 +19,10 @@ func checkClients(t *testing.T) {
 	none := func(string) string { return "" }
 	for _, s := range adapters.Servers() {
 		set := s.Effective(nil)
-		here, err := clients.New(s.Name, "/no/such/program", "", set)
+		here, err := s.Launch(adapters.Launch{Settings: set, Binary: "/no/such/program"})
 		check(t, s.Name, here, err)
 		if len(s.Asked) > 0 {
-			there, err := clients.There(s.Name, set, false, none)
+			there, err := s.Join(adapters.Existing{Settings: set, Getenv: none})
 			check(t, s.Name+" at endpoints", there, err)
 		}
 	}
@@ -37,7 +36,7 @@ func TestAgent(t *testing.T) {
 		if s.Name == "patroni" {
 			set["postgresql"] = "19beta1" // as resolved by the controller
 		}
-		c, err := clients.New(s.Name, "", "", set)
+		c, err := s.Launch(adapters.Launch{Settings: set})
 		if err != nil {
 			t.Errorf("%s: %v", s.Name, err)
 			continue

@@ -189,7 +189,7 @@ func (s *Summary) setDowntime(r downtime.Result) {
 func (s *Summary) setLosses(fates *loss.Fates, probes downtime.Probes) {
 	s.Writes = fates.Total()
 	s.Failovers = fates.ByFailover(probes.FailoverPeriods())
-	var messages []Messages
+	var messages []loss.Messages
 	if fates.Messages != nil {
 		s.Messages, messages = fates.Deliveries(probes.DeliveryResumed)
 	}

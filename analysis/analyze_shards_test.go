@@ -6,8 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/availability"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
+	"nines/analysis/internal/speed"
 	"nines/bench"
 	"nines/internal/measurement/shard"
 	"nines/results"
@@ -65,7 +67,7 @@ func TestRoutedProbesSayNothingAboutNodes(t *testing.T) {
 	if s.ByNode != nil || e.ByNode != nil || !math.IsNaN(float64(e.InjectReach.Partial.Total)) || !math.IsNaN(float64(e.Failover.All.After)) {
 		t.Errorf("by node %+v, partial %+v, all serve %+v", s.ByNode, e.InjectReach.Partial, e.Failover.All)
 	}
-	if slices.ContainsFunc(s.Shares, func(x Share) bool { return x.Node != "" }) || slices.ContainsFunc(s.Latency, func(x Latency) bool { return x.Node != "" }) {
+	if slices.ContainsFunc(s.Shares, func(x availability.Share) bool { return x.Node != "" }) || slices.ContainsFunc(s.Latency, func(x speed.Latency) bool { return x.Node != "" }) {
 		t.Error("the workload is split by node")
 	}
 }

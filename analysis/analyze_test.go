@@ -12,6 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
@@ -308,10 +309,10 @@ func TestPartitioned(t *testing.T) {
 	if s.Verdict != VerdictOK {
 		t.Errorf("%+v", s.Checks)
 	}
-	if want := (InDoubt{Txns: 3, Max: 1000, Total: 2020, Locks: 2520}); s.InDoubt != want {
+	if want := (downtime.InDoubt{Txns: 3, Max: 1000, Total: 2020, Locks: 2520}); s.InDoubt != want {
 		t.Errorf("in doubt %+v, want %+v", s.InDoubt, want)
 	}
-	if want := (InDoubt{Txns: 2, Max: 1000, Total: 2000, Locks: 2500}); s.Episodes[0].InDoubt != want {
+	if want := (downtime.InDoubt{Txns: 2, Max: 1000, Total: 2000, Locks: 2500}); s.Episodes[0].InDoubt != want {
 		t.Errorf("in the episode %+v, want %+v", s.Episodes[0].InDoubt, want)
 	}
 	if r := Row(&s); r.InDoubtMax != 1000 || r.InDoubtTxns != 3 {

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/perf/benchfmt"
 
 	"nines/analysis/internal/recordtest"
+	"nines/analysis/internal/speed"
 	"nines/results"
 )
 
@@ -75,9 +76,9 @@ func TestWeakPercentileIsOmittedFromBenchLines(t *testing.T) {
 	firm := Analyze(recordtest.StallTrial(), Options{})
 	firm.Independent = nil
 	weak := firm
-	weak.Independent = []Independent{{Of: "response", Q: 0.99, N: 20, Need: 368}, {Of: "service", Q: 0.999, N: 20, Need: 3688}, {Of: "response", Q: 0.5, N: 900, Need: 6}}
+	weak.Independent = []speed.Independent{{Of: "response", Q: 0.99, N: 20, Need: 368}, {Of: "service", Q: 0.999, N: 20, Need: 3688}, {Of: "response", Q: 0.5, N: 900, Need: 6}}
 	void := weak
-	void.Valid, void.Independent = false, []Independent{{Of: "response", Q: 0.5, N: 1, Need: 6}}
+	void.Valid, void.Independent = false, []speed.Independent{{Of: "response", Q: 0.5, N: 1, Need: 6}}
 	other := firm
 	other.Facts.System = "y"
 	for i, l := range BenchLines([]Summary{firm, weak, other, void}) {

@@ -123,7 +123,7 @@ func raiseUpperBounds(r *results.Row, s *Summary) {
 }
 
 // worstOver returns the ratio of the worst window of a length, or NaN if there is none.
-func worstOver(list []Worst, length time.Duration) float64 {
+func worstOver(list []availability.Worst, length time.Duration) float64 {
 	w, ok := availability.WorstAt(list, length)
 	if !ok {
 		return math.NaN()

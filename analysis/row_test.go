@@ -9,7 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/availability"
 	"nines/analysis/internal/recordtest"
+	"nines/analysis/internal/verdict"
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -94,7 +96,7 @@ func TestWorstMinute(t *testing.T) {
 		t.Errorf("users: %v in 1 s, %v in 10 s", r.WorstUser1s, r.WorstUser10s)
 	}
 	in.Facts.Duration = time.Minute
-	if s := Analyze(in, Options{}); !slices.IsSortedFunc(s.Windows.Ops, func(a, b Worst) int { return cmp.Compare(a.Length, b.Length) }) || s.Windows.Ops[len(s.Windows.Ops)-1].Length != 60_000 {
+	if s := Analyze(in, Options{}); !slices.IsSortedFunc(s.Windows.Ops, func(a, b availability.Worst) int { return cmp.Compare(a.Length, b.Length) }) || s.Windows.Ops[len(s.Windows.Ops)-1].Length != 60_000 {
 		t.Errorf("%+v", s.Windows.Ops)
 	}
 }
@@ -129,7 +131,7 @@ func TestStaleReads(t *testing.T) {
 		op(bench.Read, bench.Main, 5, 20*time.Second), // after the measured period
 	}}
 	s := Analyze(in, Options{})
-	if s.Stale == nil || *s.Stale != (Stale{Reads: 3, Stale: 2, Median: 250, Max: 400}) {
+	if s.Stale == nil || *s.Stale != (verdict.Stale{Reads: 3, Stale: 2, Median: 250, Max: 400}) {
 		t.Errorf("%+v", s.Stale)
 	}
 	if r := Row(&s); r.StaleReads != 2 || r.StaleP50 != 250 || r.StaleMax != 400 {

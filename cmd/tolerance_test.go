@@ -110,10 +110,12 @@ func TestQuorumAgreesWithTolerance(t *testing.T) {
 
 // refutingFaults returns the faults under which the availability differed from the guarantee.
 func refutingFaults(s *analysis.Summary) (faults []string) {
-	differs := func(side analysis.Side) bool { return !side.Reads.Agrees || !side.Writes.Agrees }
 	for _, v := range s.Tolerance {
-		if slices.ContainsFunc(v.Sides, differs) {
-			faults = append(faults, v.Fault)
+		for _, side := range v.Sides {
+			if !side.Reads.Agrees || !side.Writes.Agrees {
+				faults = append(faults, v.Fault)
+				break
+			}
 		}
 	}
 	return faults

@@ -41,13 +41,13 @@ var layers = []layer{
 
 	{"load and faults", recording, "chaos workloads bench/balance bench/watch internal/existing/... internal/kube/... internal/load/... " +
 		"adapters/internal/diskfault"},
-	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/machine adapters/replica/... adapters/system adapters/internal/rpcrule " +
+	{nodesLayer, recording, "adapters/clock adapters/commit adapters/disk adapters/kv adapters/replica/... adapters/system adapters/internal/rpcrule " +
 		"internal/protocol/connection internal/protocol/raftcore internal/protocol/raftshard internal/protocol/twophase"},
 	{hostsLayer, recording, "adapters/host/... adapters/link adapters/replica/sim adapters/internal/authorities adapters/internal/connstring adapters/internal/stored " +
 		"bench/servicetest/internal/... internal/existing/clientfuncs"},
 	{systemsLayer, recording, "adapters/... internal/protocol/... docs/example/driver docs/example/mirror docs/example/raftkv"},
 	{trialsLayer, recording, "bench/scenario bench/trial"},
-	{"assembly", recording, "adapters adapters/controls adapters/server/clients internal/run/..."},
+	{"assembly", recording, "adapters adapters/controls internal/run/..."},
 
 	{"analysis", analyzing, "analysis/... internal/comparison/rounds internal/comparison/scorecard"},
 	{"reports", analyzing, "analysis/report analysis/plot analysis/internal/render analysis/internal/section"},

@@ -4,7 +4,7 @@
 // A fault can set the clock back. Code that counts intervals with it should treat that as a pause, and
 // not count the same interval twice.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package clock
 
 import (

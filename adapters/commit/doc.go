@@ -48,5 +48,5 @@
 // restart them. Each request carries the coordinator's low-water mark, below which all its transactions
 // have finished.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package commit

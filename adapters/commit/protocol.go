@@ -35,8 +35,3 @@ type Rules interface {
 	Protocol
 	Keeper
 }
-
-// Machine is an alias for [Rules].
-//
-// Deprecated: Use [Rules]. The step machine is the [Node].
-type Machine = Rules

@@ -10,5 +10,5 @@
 //
 //	go test ./adapters/controls -run TestSearch -search 500 -v
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package controls

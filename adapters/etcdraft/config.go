@@ -15,7 +15,7 @@
 // In a cluster of one node, the library's ReadIndex can be too low after a restart, so a read waits for an entry of the
 // new term.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package etcdraft
 
 import (

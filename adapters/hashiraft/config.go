@@ -22,7 +22,7 @@
 // so only if the connection has discarded the message. Only heartbeats of the current term bypass a follower's disk,
 // whereas all heartbeats do in the library's own transport.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package hashiraft
 
 import (

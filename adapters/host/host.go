@@ -2,7 +2,7 @@
 // that its nodes run in ([Site]). Its subpackages are the hosts: each one runs nodes in a particular
 // environment and injects faults into them.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package host
 
 import (

@@ -20,7 +20,7 @@
 // packet in flight. As in etcd's peer transport, the messages of a connection are discarded after 5 s without progress.
 // A lost SYN costs 1 s.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package link
 
 import (

@@ -6,7 +6,7 @@
 // fixed number of servers, stalls at known times, and failure rates, so the correct results are known in
 // advance. It can also panic or hang, to test that a run survives such a system.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package null
 
 import (

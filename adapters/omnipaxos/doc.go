@@ -36,5 +36,5 @@
 // Ballot Leader Election is in election.go. The phases and roles of Sequence Paxos are in prepare.go,
 // leader.go and follower.go, and log synchronization is in suffix.go.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package omnipaxos

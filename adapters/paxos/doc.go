@@ -25,5 +25,5 @@
 // without a stable leader is in classic.go, and broken.go has variants with deliberate bugs that the
 // checkers must find.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package paxos

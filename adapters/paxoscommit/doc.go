@@ -83,5 +83,5 @@
 // the number of transactions. An abort by refusal costs less, and one that needs a higher ballot costs
 // more.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package paxoscommit

@@ -22,5 +22,5 @@
 //
 // The code is in internal/protocol/raftcore, which also replicates the shards of 2pc-raft.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package raft

@@ -6,7 +6,7 @@
 // [Cluster] for processes that nines starts itself, [Hosted] for nodes that an orchestrator keeps
 // running, and [Running] or [Visited] for an existing cluster.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package server
 
 import (

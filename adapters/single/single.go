@@ -1,7 +1,7 @@
 // Package single implements one node without replication. It uses the same log, disk and state machine
 // as the replicated systems, so it is the baseline against which the cost of replication is measured.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package single
 
 import (

@@ -56,5 +56,5 @@
 // coordinator's own part needs a separate fsync, since there is no decision record to share one with,
 // and all n participants must fsync the outcome before it is forgotten.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package threepc

@@ -51,5 +51,5 @@
 // participants know the outcome; the client knows it after 2, the prepare request and the vote. Two
 // sequential fsyncs precede the reply.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package twopc

@@ -9,5 +9,5 @@
 // definition or, for a random metric, is [Sigmas] standard errors, so that one check in 16,000 fails by
 // chance. In real time it is widened by the send lag that a trial's validity check allows.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package calibration

@@ -4,7 +4,7 @@
 //
 // A [File] holds claims and the scenarios that test them. [Judge] assigns the verdicts.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package claims
 
 import (

@@ -15,7 +15,7 @@
 // --json, --tables and the page. A metric in both sets gets the smaller p-value. If a threshold decided a verdict, the
 // JSON has its interval as proved_by.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package compare
 
 import (

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
 	"nines/results"
@@ -166,8 +167,8 @@ func TestLimitBetweenTwoMetrics(t *testing.T) {
 // of ms and increase by 1 ms each.
 func withEpisodes(s analysis.Summary, fault string, out int, endings ...analysis.Ending) analysis.Summary {
 	for i, e := range endings {
-		v := analysis.Episode{Fault: fault, Evidence: "it was down", Out: analysis.Stretches{Total: analysis.MS(out + i)}, Outcome: analysis.Outcome{Ending: e}}
-		v.Out.Censored = e == analysis.UntilHealed
+		v := analysis.Episode{Fault: fault, Evidence: "it was down", Out: analysis.Stretches{Total: analysis.MS(out + i)}, Outcome: downtime.Outcome{Ending: e}}
+		v.Out.Censored = e == downtime.UntilHealed
 		s.Episodes = append(s.Episodes, v)
 	}
 	return s
@@ -175,11 +176,11 @@ func withEpisodes(s analysis.Summary, fault string, out int, endings ...analysis
 
 func TestLimitOnEpisodes(t *testing.T) {
 	messages := golden.Open(t)
-	back, never := analysis.Recovered, analysis.UntilHealed
+	back, never := analysis.Recovered, downtime.UntilHealed
 	one := withEpisodes(trial("a", 1, 1), "kill(leader)", 1000, back, back, back, back, back, back, never)
 	one = withEpisodes(one, "kill(majority)", 500, never, never, never, never, never, never)
 	one = withEpisodes(one, "kill(n1)", 2000, back, back, back, back, back, back)
-	none := analysis.Episode{Fault: "kill(n1)", Outcome: analysis.Outcome{Ending: back}} // the injection had no effect
+	none := analysis.Episode{Fault: "kill(n1)", Outcome: downtime.Outcome{Ending: back}} // the injection had no effect
 	one.Episodes = append(one.Episodes, none)
 	for limit, want := range map[string]judged{
 		"outcome = recovered or unharmed":                       {"kept, surely broken, surely kept", "6 1 7"},
@@ -206,7 +207,7 @@ func TestLimitWithCensoredOutage(t *testing.T) {
 	} {
 		checkJudgements(t, messages, limit, limit, []analysis.Summary{one}, want)
 	}
-	dead := withEpisodes(trial("b", 1, 1), "kill(majority)", 500, analysis.UntilHealed, analysis.UntilHealed, analysis.Recovered)
+	dead := withEpisodes(trial("b", 1, 1), "kill(majority)", 500, downtime.UntilHealed, downtime.UntilHealed, analysis.Recovered)
 	checkJudgements(t, messages, "of episodes", "out < 2s", []analysis.Summary{dead}, judged{outcomes: "unjudged"})
 }
 

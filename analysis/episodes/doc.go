@@ -10,5 +10,5 @@
 // A [Set] keeps its observations, so that runs can be combined. [Merge] gives the same result as a
 // single run of all their trials.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package episodes

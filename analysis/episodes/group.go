@@ -63,13 +63,13 @@ func group(k Key, list []Observation) Group {
 	sortObservations(list)
 	g := Group{Key: k, Observations: list, Valid: true, Verdict: analysis.VerdictNA, Resolution: analysis.MS(math.NaN())}
 	used := g.Used()
-	g.Trusted = len(used) > 0 && !slices.ContainsFunc(used, func(o Observation) bool { return !o.trusted(downtime()) })
+	g.Trusted = len(used) > 0 && !slices.ContainsFunc(used, func(o Observation) bool { return !o.trusted(downtimeMeasure()) })
 	g.Episodes, g.LeftOut = len(used), len(list)-len(used)
 	trials := map[[2]string]bool{}
 	for i := range used {
 		o := &used[i]
 		trials[[2]string{o.Trial, o.Started.String()}] = true
-		g.Valid = g.Valid && o.valid(downtime())
+		g.Valid = g.Valid && o.valid(downtimeMeasure())
 		g.Verdict = worse(g.Verdict, o.Verdict)
 		if o.Unready {
 			g.Unready++
@@ -90,7 +90,7 @@ func group(k Key, list []Observation) Group {
 }
 
 // Used returns the observations that are included in the downtime, Out.
-func (g *Group) Used() []Observation { return g.usedFor(downtime()) }
+func (g *Group) Used() []Observation { return g.usedFor(downtimeMeasure()) }
 
 // worse returns the worse of two verdicts.
 func worse(a, b analysis.Verdict) analysis.Verdict {

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/internal/test/property"
 	"nines/results"
 )
@@ -143,10 +144,10 @@ func TestGroups(t *testing.T) {
 // leader.
 func TestObserve(t *testing.T) {
 	none := analysis.MS(nan)
-	killed := analysis.Episode{Nodes: []string{"n1"}, ByNode: []analysis.EpNode{
+	killed := analysis.Episode{Nodes: []string{"n1"}, ByNode: []downtime.EpNode{
 		{Node: "n1", Out: analysis.Stretches{Total: 3150}}, {Node: "n2", Out: analysis.Stretches{Total: 900}}, {Node: "n3", Out: analysis.Stretches{Total: 1200, Censored: true}},
 	}, OutWrites: analysis.Stretches{Total: 3000, Censored: true},
-		InjectReach: analysis.Reach{Partial: analysis.Stretches{Total: 1950}}, HealReach: analysis.Reach{Partial: analysis.Stretches{Total: 150}}}
+		InjectReach: downtime.Reach{Partial: analysis.Stretches{Total: 1950}}, HealReach: downtime.Reach{Partial: analysis.Stretches{Total: 150}}}
 	for _, c := range []struct {
 		name string
 		e    analysis.Episode
@@ -154,7 +155,7 @@ func TestObserve(t *testing.T) {
 		want Bound
 	}{
 		{"a new leader", analysis.Episode{Detect: 700}, func(f Figures[Bound]) Bound { return f.Detect }, Bound{700, false}},
-		{"an election that was not observed", analysis.Episode{Detect: none, Failover: &analysis.Failover{LeaderAtLeast: new(analysis.MS(300))}},
+		{"an election that was not observed", analysis.Episode{Detect: none, Failover: &downtime.Failover{LeaderAtLeast: new(analysis.MS(300))}},
 			func(f Figures[Bound]) Bound { return f.Detect }, Bound{300, true}},
 		{"no new leader was called for", analysis.Episode{Detect: none}, func(f Figures[Bound]) Bound { return f.Detect }, Bound{nan, false}},
 		// Injected at 1 s and ended by the next fault at 5 s. The service was down for the last 0.9 s.
@@ -163,15 +164,15 @@ func TestObserve(t *testing.T) {
 		{"back after both", analysis.Episode{Back95: 500, HealBack: 300, HealFrom: 2000}, func(f Figures[Bound]) Bound { return f.Back95 }, Bound{500, false}},
 		{"back, then down for good on healing", analysis.Episode{Start: 1000, Back95: 500, HealBack: 300, HealFrom: 3000, Censored: true},
 			func(f Figures[Bound]) Bound { return f.Back95 }, Bound{2300, true}},
-		{"damage", analysis.Episode{Lasting: analysis.Lasting{Share: 0.75, Damaged: true}}, func(f Figures[Bound]) Bound { return f.Lasting }, Bound{0.25, false}},
-		{"within the noise", analysis.Episode{Lasting: analysis.Lasting{Share: 0.99}}, func(f Figures[Bound]) Bound { return f.Lasting }, Bound{0, false}},
+		{"damage", analysis.Episode{Lasting: downtime.Lasting{Share: 0.75, Damaged: true}}, func(f Figures[Bound]) Bound { return f.Lasting }, Bound{0.25, false}},
+		{"within the noise", analysis.Episode{Lasting: downtime.Lasting{Share: 0.99}}, func(f Figures[Bound]) Bound { return f.Lasting }, Bound{0, false}},
 		{"the node that was hit", killed, func(f Figures[Bound]) Bound { return f.OutHit }, Bound{3150, false}},
 		{"the worst of the others", killed, func(f Figures[Bound]) Bound { return f.OutOthers }, Bound{1200, true}},
 		{"all were hit", analysis.Episode{Nodes: []string{"n1"}, ByNode: killed.ByNode[:1]}, func(f Figures[Bound]) Bound { return f.OutOthers }, Bound{nan, false}},
 		{"nobody was hit", analysis.Episode{ByNode: killed.ByNode}, func(f Figures[Bound]) Bound { return f.OutHit }, Bound{nan, false}},
 		{"partial on healing", killed, func(f Figures[Bound]) Bound { return f.PartialHeal }, Bound{150, false}},
 		{"writes alone", killed, func(f Figures[Bound]) Bound { return f.OutWrites }, Bound{3000, true}},
-		{"damage not told", analysis.Episode{Lasting: analysis.Lasting{Share: nan}}, func(f Figures[Bound]) Bound { return f.Lasting }, Bound{nan, false}},
+		{"damage not told", analysis.Episode{Lasting: downtime.Lasting{Share: nan}}, func(f Figures[Bound]) Bound { return f.Lasting }, Bound{nan, false}},
 	} {
 		got := c.of(observe(&analysis.Summary{}, &c.e).Figures)
 		if !near(got.Value, c.want.Value) || got.Censored != c.want.Censored {

@@ -52,7 +52,7 @@ type Figures[T any] struct {
 	LostWrites  T `json:"lost_writes"`
 	MissedReads T `json:"missed_reads"`
 	// Noticed, Detect and FirstWrite are the phases of a failover, measured from injection. AllServe is
-	// the last phase, measured from healing. See [analysis.Failover].
+	// the last phase, measured from healing. See [downtime.Failover].
 	Noticed    T `json:"noticed_ms"`
 	FirstWrite T `json:"first_write_ms"`
 	AllServe   T `json:"all_serve_ms"`

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	outages "nines/analysis/internal/downtime"
 	"nines/analysis/internal/record"
 	"nines/internal/base/quorum"
@@ -31,9 +32,9 @@ type Observation struct {
 	// node had not caught up.
 	Unready    bool        `json:"unready,omitempty"`
 	Resolution analysis.MS `json:"resolution_ms"` // resolution of outage lengths; NaN without probes
-	// Asked is the polling interval by which Noticed and Detect may be late: see [analysis.Failover].
+	// Asked is the polling interval by which Noticed and Detect may be late: see [downtime.Failover].
 	Asked   analysis.MS      `json:"asked_ms"`
-	Outcome analysis.Outcome `json:"outcome"` // empty in older files
+	Outcome downtime.Outcome `json:"outcome"` // empty in older files
 	// LostWorkloadWrites is the part of LostWrites that are not probes.
 	LostWorkloadWrites int `json:"lost_workload_writes,omitempty"`
 	// Unobserved is the further downtime that time in which the service was not observed may hide.
@@ -146,7 +147,7 @@ func observe(s *analysis.Summary, e *analysis.Episode) Observation {
 	return o
 }
 
-func (o *Observation) setFailoverPhases(f *analysis.Failover) {
+func (o *Observation) setFailoverPhases(f *downtime.Failover) {
 	o.Noticed, o.FirstWrite, o.AllServe = Bound{Value: math.NaN()}, Bound{Value: math.NaN()}, Bound{Value: math.NaN()}
 	if f == nil {
 		return
@@ -205,7 +206,7 @@ func detect(e *analysis.Episode) Bound {
 }
 
 // lastingLoss returns the lasting loss of goodput, or 0 if it is within the noise.
-func lastingLoss(l analysis.Lasting) float64 {
+func lastingLoss(l downtime.Lasting) float64 {
 	if math.IsNaN(l.Share) || l.Damaged {
 		return 1 - l.Share
 	}

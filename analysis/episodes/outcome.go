@@ -8,12 +8,13 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/stats"
 )
 
 // An Outcome summarizes the episodes of a group that have the same ending.
 type Outcome struct {
-	analysis.Outcome     // each value is the median over the episodes
+	downtime.Outcome     // each value is the median over the episodes
 	Episodes         int `json:"episodes"`
 }
 
@@ -21,8 +22,8 @@ type Outcome struct {
 type Outcomes []Outcome
 
 // SumUp groups the outcomes of episodes by their ending.
-func SumUp(all []analysis.Outcome) (out Outcomes) {
-	by := map[analysis.Ending][]analysis.Outcome{}
+func SumUp(all []downtime.Outcome) (out Outcomes) {
+	by := map[analysis.Ending][]downtime.Outcome{}
 	for _, o := range all {
 		by[o.Ending] = append(by[o.Ending], o)
 	}
@@ -36,7 +37,7 @@ func SumUp(all []analysis.Outcome) (out Outcomes) {
 	return out
 }
 
-func medianOutcome(ending analysis.Ending, list []analysis.Outcome) analysis.Outcome {
+func medianOutcome(ending analysis.Ending, list []downtime.Outcome) downtime.Outcome {
 	var after, timeouts, changes, newLeaders []float64
 	censored, shortestCensored := 0, math.Inf(1)
 	for _, o := range list {
@@ -52,10 +53,10 @@ func medianOutcome(ending analysis.Ending, list []analysis.Outcome) analysis.Out
 			shortestCensored = min(shortestCensored, float64(o.After))
 		}
 	}
-	out := analysis.Outcome{
+	out := downtime.Outcome{
 		Ending: ending, After: analysis.MS(stats.Median(after)), Timeouts: analysis.MS(stats.Median(timeouts)),
 	}
-	if out.Censored = shortestCensored <= float64(out.After); ending == analysis.UntilHealed { // an outage that lasts until healing counts as censored if most of its episodes are
+	if out.Censored = shortestCensored <= float64(out.After); ending == downtime.UntilHealed { // an outage that lasts until healing counts as censored if most of its episodes are
 		out.Censored = 2*censored > len(list)
 	}
 	if len(changes) > 0 {
@@ -69,7 +70,7 @@ func medianOutcome(ending analysis.Ending, list []analysis.Outcome) analysis.Out
 }
 
 func outcomes(used []Observation) Outcomes {
-	var all []analysis.Outcome
+	var all []downtime.Outcome
 	for i := range used {
 		all = append(all, used[i].Outcome)
 	}

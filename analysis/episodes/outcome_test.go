@@ -5,17 +5,18 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 )
 
 // A median is a lower bound if a censored value could raise it.
 func TestCensoredOutcome(t *testing.T) {
-	of := func(ending analysis.Ending, after analysis.MS, censored bool) analysis.Outcome {
-		return analysis.Outcome{Ending: ending, After: after, Censored: censored}
+	of := func(ending analysis.Ending, after analysis.MS, censored bool) downtime.Outcome {
+		return downtime.Outcome{Ending: ending, After: after, Censored: censored}
 	}
-	for want, all := range map[string][]analysis.Outcome{
-		"out after healing too, over 6 s": {of(analysis.BeyondHealing, 4000, true), of(analysis.BeyondHealing, 6000, false), of(analysis.BeyondHealing, 7000, false)},
-		"out after healing too, 5 s":      {of(analysis.BeyondHealing, 4000, false), of(analysis.BeyondHealing, 5000, false), of(analysis.BeyondHealing, 7000, true)},
-		"out until healed":                {of(analysis.UntilHealed, 100, false), of(analysis.UntilHealed, 0, true), of(analysis.UntilHealed, 300, false)},
+	for want, all := range map[string][]downtime.Outcome{
+		"out after healing too, over 6 s": {of(downtime.BeyondHealing, 4000, true), of(downtime.BeyondHealing, 6000, false), of(downtime.BeyondHealing, 7000, false)},
+		"out after healing too, 5 s":      {of(downtime.BeyondHealing, 4000, false), of(downtime.BeyondHealing, 5000, false), of(downtime.BeyondHealing, 7000, true)},
+		"out until healed":                {of(downtime.UntilHealed, 100, false), of(downtime.UntilHealed, 0, true), of(downtime.UntilHealed, 300, false)},
 	} {
 		if got := SumUp(all).String(); got != want {
 			t.Errorf("%q, want %q", got, want)

@@ -12,7 +12,7 @@ import (
 
 const nameSeparator = "; "
 
-func downtime() Measure {
+func downtimeMeasure() Measure {
 	m, _ := FindMeasure("out")
 	return m
 }

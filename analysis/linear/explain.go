@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"nines/bench"
 	"nines/internal/base/recordvalues"
@@ -173,8 +172,3 @@ func Span(s *bench.Sample, names *bench.Names) string {
 		return names.Span(s.Sent, s.Done)
 	}
 }
-
-// Seconds formats a time in a history as seconds, with three to nine decimal places.
-//
-// Deprecated: Use [bench.Seconds].
-func Seconds(d time.Duration) string { return bench.Seconds(d) }

@@ -12,5 +12,5 @@
 // Charts never drop unfavourable data. Failed requests appear in a lane above the axis, peaks beyond the
 // axis are labelled with their height, and unreliable trials are marked (see [MarkOf]).
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package plot

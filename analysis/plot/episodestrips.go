@@ -14,6 +14,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/view"
 )
 
@@ -145,7 +146,7 @@ func shardLanes(t *analysis.Summary, e *analysis.Episode) (lanes []outageLane) {
 func (p *panel) viewEnd() float64 {
 	e := p.occurrence.Episode
 	end := float64(e.End)
-	windows := []analysis.Window{e.Inject, e.Heal}
+	windows := []downtime.Window{e.Inject, e.Heal}
 	for _, n := range e.ByNode {
 		windows = append(windows, n.Inject, n.Heal)
 	}

@@ -8,6 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/speed"
 )
 
 // Heat charts the response times of a system's typical trial as a heat map. A column holds the requests
@@ -47,7 +48,7 @@ func Heat(s System, steps []Step) (c Chart, ok bool) {
 
 // A heatMap is a trial's heat map with its totals and extremes.
 type heatMap struct {
-	analysis.Heat
+	speed.Heat
 	maxCount    uint32  // requests in the fullest cell
 	lo, hi      float64 // bounds of the non-empty rows, in ms
 	due, failed uint64
@@ -123,7 +124,7 @@ const narrowColumns = 100
 
 // columns returns the columns to draw and their width in seconds. A narrow chart merges adjacent
 // columns, so drawn is a copy of m whose maxCount applies to the merged cells.
-func (m *heatMap) columns(f Format) (merged []analysis.HeatColumn, width float64, drawn heatMap) {
+func (m *heatMap) columns(f Format) (merged []speed.HeatColumn, width float64, drawn heatMap) {
 	merged, width = m.merge(f)
 	drawn = *m
 	drawn.maxCount = 0
@@ -135,7 +136,7 @@ func (m *heatMap) columns(f Format) (merged []analysis.HeatColumn, width float64
 	return merged, width, drawn
 }
 
-func (m *heatMap) merge(f Format) (merged []analysis.HeatColumn, width float64) {
+func (m *heatMap) merge(f Format) (merged []speed.HeatColumn, width float64) {
 	width = float64(m.BinMS) / 1000
 	per := 1
 	if f.Narrow {
@@ -154,10 +155,10 @@ func (m *heatMap) merge(f Format) (merged []analysis.HeatColumn, width float64) 
 			}
 		}
 		if most < 0 {
-			merged = append(merged, analysis.HeatColumn{})
+			merged = append(merged, speed.HeatColumn{})
 			continue
 		}
-		c := analysis.HeatColumn{Row: least}
+		c := speed.HeatColumn{Row: least}
 		for row := least; row <= most; row++ {
 			c.Counts = append(c.Counts, counts[row])
 		}
@@ -202,7 +203,7 @@ func (m *heatMap) cells(t tint, f Format) plotter {
 }
 
 // at returns the shade index of a cell, or -1 if it is empty.
-func (m *heatMap) at(c analysis.HeatColumn, row int) int {
+func (m *heatMap) at(c speed.HeatColumn, row int) int {
 	i := row - c.Row
 	if i < 0 || i >= len(c.Counts) || c.Counts[i] == 0 {
 		return -1
@@ -212,7 +213,7 @@ func (m *heatMap) at(c analysis.HeatColumn, row int) int {
 
 // failures shades the failure lane by the fraction of each column's requests that failed.
 func (m *heatMap) failures(top failureLane) plotter {
-	opacity := func(c analysis.HeatColumn) float64 {
+	opacity := func(c speed.HeatColumn) float64 {
 		switch {
 		case c.Failed == 0:
 			return 0

@@ -14,6 +14,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 )
@@ -61,7 +62,7 @@ func Histogram(all []analysis.Summary) (c Chart, ok bool) {
 }
 
 // lowerLimit returns where a bucket begins on a logarithmic axis, which has no 0.
-func lowerLimit(b analysis.Bucket) float64 { return float64(cmp.Or(b.From, b.To/2)) }
+func lowerLimit(b record.Bucket) float64 { return float64(cmp.Or(b.From, b.To/2)) }
 
 func drawHistograms(dc draw.Canvas, f Format, rows []histogramRow) {
 	var hi, tallest float64
@@ -124,7 +125,7 @@ func histogramAlt(rows []histogramRow) string {
 	for _, r := range rows {
 		alt.WriteString(" " + r.system.label() + ": ")
 		if len(r.Buckets) > 0 {
-			b := slices.MaxFunc(r.Buckets, func(a, b analysis.Bucket) int { return cmp.Compare(a.Count, b.Count) })
+			b := slices.MaxFunc(r.Buckets, func(a, b record.Bucket) int { return cmp.Compare(a.Count, b.Count) })
 			fmt.Fprintf(&alt, "%s%% took %s to %s, and ", humanize.Digits(100*r.Share(b.Count)), formatMS(float64(b.From)), formatMS(float64(b.To)))
 		}
 		alt.WriteString(r.failures() + ".")

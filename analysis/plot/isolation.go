@@ -5,13 +5,14 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/roles"
 )
 
 // An isolationStyle says how a role lane shows that a node was isolated. It does not rely on colour:
 // full isolation has a shaded background and two edges, and partial isolation has a dashed lower edge.
 type isolationStyle struct {
 	partly bool
-	role   analysis.NodeRole // a pseudo-role that identifies the style in spans
+	role   roles.NodeRole // a pseudo-role that identifies the style in spans
 	note   string
 }
 
@@ -36,11 +37,11 @@ func (k *isolationStyle) mark(c draw.Canvas, x0, x1, y, height vg.Length) {
 
 // isolationSpans converts periods of isolation to the spans of a lane. If they must be downsampled, full
 // isolation takes priority over partial isolation.
-func isolationSpans(cuts []analysis.RoleCut, end float64) []analysis.RoleSpan {
-	const not analysis.NodeRole = ""
+func isolationSpans(cuts []roles.RoleCut, end float64) []analysis.RoleSpan {
+	const not roles.NodeRole = ""
 	var (
 		spans  []analysis.RoleSpan
-		rarest []analysis.NodeRole
+		rarest []roles.NodeRole
 		at     analysis.MS
 	)
 	for _, c := range cuts {

@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/redundancy"
 )
 
 // lagHeadroom is the top of a lag axis, relative to the highest lag.
@@ -25,7 +26,7 @@ func highestLag(t *analysis.Summary) (highest float64) {
 	return highest
 }
 
-func lagAlt(lag *analysis.ReplicaLag) string {
+func lagAlt(lag *redundancy.Lag) string {
 	var highest []string
 	for _, n := range lag.Nodes {
 		highest = append(highest, sanitize(n.Node)+" "+formatMS(float64(slices.Max(n.MS))))

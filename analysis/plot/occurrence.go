@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
@@ -83,13 +84,13 @@ type Spread struct {
 }
 
 // A Side selects one phase of an episode: after its injection, or after its healing.
-type Side func(*analysis.Episode) analysis.Window
+type Side func(*analysis.Episode) downtime.Window
 
 // OnInject is the [Side] that selects the time between injection and healing.
-func OnInject(e *analysis.Episode) analysis.Window { return e.Inject }
+func OnInject(e *analysis.Episode) downtime.Window { return e.Inject }
 
 // OnHeal is the [Side] that selects the time after healing began.
-func OnHeal(e *analysis.Episode) analysis.Window { return e.Heal }
+func OnHeal(e *analysis.Episode) downtime.Window { return e.Heal }
 
 // GapSpread summarises the full outages on one side of the episodes that were injected and measured. A
 // censored outage counts with its observed length, so the median is a lower bound if a censored outage

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/internal/roles"
+	"nines/analysis/internal/speed"
 	"nines/analysis/plot"
 	"nines/internal/test/golden"
 )
@@ -61,9 +63,9 @@ func TestHeatShowsFailuresSeparately(t *testing.T) {
 func TestHeatLegendCountsWhatIsDrawn(t *testing.T) {
 	messages := golden.Open(t)
 	s := quickstart()[1:2]
-	s[0].Heat = analysis.Heat{BinMS: 100, PerDecade: 8, Columns: make([]analysis.HeatColumn, 200)}
+	s[0].Heat = speed.Heat{BinMS: 100, PerDecade: 8, Columns: make([]speed.HeatColumn, 200)}
 	for i := range 2 {
-		s[0].Heat.Columns[i] = analysis.HeatColumn{Due: 7, Row: 20, Counts: []uint32{7}}
+		s[0].Heat.Columns[i] = speed.HeatColumn{Due: 7, Row: 20, Counts: []uint32{7}}
 	}
 	c := chartNamed(t, s, "heat-etcdraft")
 	for most, f := range map[string]plot.Format{"7": plot.Wide, "14": plot.Narrow} {
@@ -98,7 +100,7 @@ func TestOlderSummariesHaveTheirCharts(t *testing.T) {
 	run := quickstart()
 	with := len(plot.All(run))
 	for i := range run {
-		run[i].Heat, run[i].Roles = analysis.Heat{}, nil
+		run[i].Heat, run[i].Roles = speed.Heat{}, nil
 	}
 	charts := plot.All(run)
 	if len(charts) != with-3 {
@@ -144,14 +146,14 @@ func TestRoleLanesShowIsolation(t *testing.T) {
 	messages := golden.Open(t)
 	for _, c := range []struct {
 		name        string
-		cuts        []analysis.RoleCut
+		cuts        []roles.RoleCut
 		off, partly int // periods of full and partial isolation in the lane
 	}{
 		{"none", nil, 0, 0},
-		{"cut off", []analysis.RoleCut{{From: 1000, To: 3000}}, 1, 0},
-		{"partly", []analysis.RoleCut{{From: 1000, To: 3000, Partly: true}}, 0, 1},
-		{"one after the other", []analysis.RoleCut{{From: 1000, To: 2000, Partly: true}, {From: 2000, To: 3000}, {From: 5000, To: 6000, Partly: true}}, 1, 2},
-		{"at once, as an earlier version has it", []analysis.RoleCut{{From: 1000, To: 3000}, {From: 2000, To: 4000}, {From: 2500, To: 3500}}, 2, 0},
+		{"cut off", []roles.RoleCut{{From: 1000, To: 3000}}, 1, 0},
+		{"partly", []roles.RoleCut{{From: 1000, To: 3000, Partly: true}}, 0, 1},
+		{"one after the other", []roles.RoleCut{{From: 1000, To: 2000, Partly: true}, {From: 2000, To: 3000}, {From: 5000, To: 6000, Partly: true}}, 1, 2},
+		{"at once, as an earlier version has it", []roles.RoleCut{{From: 1000, To: 3000}, {From: 2000, To: 4000}, {From: 2500, To: 3500}}, 2, 0},
 	} {
 		run := quickstart()[1:2]
 		run[0].Windows.Ops = nil // the worst-window strip uses the same fill
@@ -176,9 +178,9 @@ func TestRoleLanesShowIsolation(t *testing.T) {
 // The lane of a constantly flapping link is downsampled, but a brief full isolation remains visible.
 func TestRoleLanesOfAFlakyLink(t *testing.T) {
 	run := quickstart()[1:2]
-	var cuts []analysis.RoleCut
+	var cuts []roles.RoleCut
 	for at := analysis.MS(0); at < 20_000; at++ {
-		cuts = append(cuts, analysis.RoleCut{From: at, To: at + 0.5, Partly: at != 10_000})
+		cuts = append(cuts, roles.RoleCut{From: at, To: at + 0.5, Partly: at != 10_000})
 	}
 	run[0].Windows.Ops = nil
 	run[0].Roles = slices.Clone(run[0].Roles)

@@ -12,6 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/roles"
 )
 
 // roleLanes are the strips below a chart over time, one per node, that show when it was leader, down,
@@ -30,7 +31,7 @@ func rolesOf(t *analysis.Summary) roleLanes {
 }
 
 // roleHolds is the role of a contender that believes that it holds the lock.
-const roleHolds analysis.NodeRole = "holds"
+const roleHolds roles.NodeRole = "holds"
 
 // contenderLanes returns a lane for each contender that held the lock of an election.
 func contenderLanes(t *analysis.Summary) (lanes roleLanes) {
@@ -62,7 +63,7 @@ func (l roleLanes) note() string {
 // hasIsolation reports whether some node was partly isolated, or fully if partly is false.
 func (l roleLanes) hasIsolation(partly bool) bool {
 	return slices.ContainsFunc(l, func(n analysis.NodeRoles) bool {
-		return slices.ContainsFunc(n.Cut, func(c analysis.RoleCut) bool { return c.Partly == partly })
+		return slices.ContainsFunc(n.Cut, func(c roles.RoleCut) bool { return c.Partly == partly })
 	})
 }
 
@@ -76,7 +77,7 @@ func (l roleLanes) height(f Format) vg.Length {
 // A roleStyle says how a role is drawn. Leaders, followers and inactive nodes differ in the height of
 // the bar, not only in its colour.
 type roleStyle struct {
-	role  analysis.NodeRole
+	role  roles.NodeRole
 	label string
 	part  float64 // fraction of the lane's height
 	alpha float64
@@ -95,11 +96,11 @@ var roleStyles = []roleStyle{
 	{analysis.RoleUp, "up", 0.4, 0.4, systemTint},
 	{analysis.RoleNoLeader, "knows no leader", 0.08, 0.6, mutedTint},
 	{analysis.RoleDown, "down", 0.22, 1, alarmTint},
-	{analysis.RolePaused, "paused", 0.8, 0.85, mutedTint},
+	{roles.RolePaused, "paused", 0.8, 0.85, mutedTint},
 	{roleHolds, "acts as holder", 0.6, 0.7, systemTint},
 }
 
-func styleForRole(r analysis.NodeRole) *roleStyle {
+func styleForRole(r roles.NodeRole) *roleStyle {
 	for i := range roleStyles {
 		if roleStyles[i].role == r {
 			return &roleStyles[i]
@@ -110,7 +111,7 @@ func styleForRole(r analysis.NodeRole) *roleStyle {
 
 // keys returns legend entries for the roles and kinds of isolation that occur.
 func (l roleLanes) keys(t tint) []legendEntry {
-	seen := map[analysis.NodeRole]bool{}
+	seen := map[roles.NodeRole]bool{}
 	for _, n := range l {
 		for _, s := range slices.Concat(n.Spans, n.Paused) {
 			seen[s.Role] = true
@@ -171,11 +172,11 @@ func (k *roleStyle) fill(c draw.Canvas, t tint, x0, x1, y, height vg.Length) {
 // maxRoleSpans is the largest number of spans in a lane that are drawn individually.
 const maxRoleSpans = 1000
 
-var rolePriority = []analysis.NodeRole{analysis.RoleDown, analysis.RoleLeads, analysis.RoleNoLeader, analysis.RoleFollows, analysis.RoleUp}
+var rolePriority = []roles.NodeRole{analysis.RoleDown, analysis.RoleLeads, analysis.RoleNoLeader, analysis.RoleFollows, analysis.RoleUp}
 
 // downsampleSpans merges spans into fixed time slots if there are too many to distinguish. Each slot
 // shows the role that comes first in rarest, so that brief events remain visible.
-func downsampleSpans(spans []analysis.RoleSpan, end float64, rarest []analysis.NodeRole) []analysis.RoleSpan {
+func downsampleSpans(spans []analysis.RoleSpan, end float64, rarest []roles.NodeRole) []analysis.RoleSpan {
 	if len(spans) <= maxRoleSpans {
 		return spans
 	}

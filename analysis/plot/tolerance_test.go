@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/internal/tolerance"
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
 )
@@ -48,7 +49,7 @@ func TestToleranceMaps(t *testing.T) {
 func TestRepeatsOfACell(t *testing.T) {
 	for _, order := range [][2]int{{0, 1}, {1, 0}} {
 		two := []analysis.Summary{plottest.Tolerance()[4], plottest.Tolerance()[4]}
-		two[order[0]].Tolerance[1].Sides[0].Writes = analysis.Service{Due: 9, Keys: 1, Theory: 1}
+		two[order[0]].Tolerance[1].Sides[0].Writes = tolerance.Service{Due: 9, Keys: 1, Theory: 1}
 		two[order[0]].Tolerance[2].Unjudged = "x"
 		row := plot.ToleranceMaps(two)[0].Rows[0]
 		if got := formatPairs(row.Killed); got != "RW RW/~! R!/– –" {

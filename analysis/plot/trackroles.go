@@ -10,6 +10,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/roles"
 )
 
 // nodesTrack returns a track with one lane for the cluster, or for each shard, and one per node. The lanes show
@@ -94,9 +95,9 @@ func joinFirstFew(all []string) string {
 }
 
 // roleClass maps each role to its CSS class.
-var roleClass = map[analysis.NodeRole]string{
+var roleClass = map[roles.NodeRole]string{
 	analysis.RoleLeads: "leads", analysis.RoleFollows: "follows", analysis.RoleUp: "follows", analysis.RoleNoLeader: "lost", analysis.RoleDown: "down",
-	analysis.RolePaused: "paused", roleHolds: "holds",
+	roles.RolePaused: "paused", roleHolds: "holds",
 }
 
 // laneKeys are the legend entries of the lanes, in drawing order.

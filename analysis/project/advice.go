@@ -23,7 +23,7 @@ const minGain = 0.05
 func advice(p *Projection, terms []term) []Advice {
 	var out []Advice
 	add := func(class string, aim Aim, less Figure, format string, args ...any) {
-		out = append(out, Advice{Class: class, Aim: aim, What: fmt.Sprintf(format, args...), Less: less, StdErr: Figure(nan)})
+		out = append(out, Advice{Class: class, Aim: aim, What: fmt.Sprintf(format, args...), Less: less})
 	}
 	for _, u := range p.Unmeasured {
 		switch {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/bench"
@@ -239,7 +240,7 @@ func kindOf(t *analysis.Summary, e *analysis.Episode, all Episode, kind bench.Ki
 
 // episodeOf builds an Episode from the total outage and from the longest outages before and after
 // healing.
-func episodeOf(t *analysis.Summary, e *analysis.Episode, all analysis.Stretches, inject, heal analysis.Window, which Outage) Episode {
+func episodeOf(t *analysis.Summary, e *analysis.Episode, all analysis.Stretches, inject, heal downtime.Window, which Outage) Episode {
 	first, second := inject.SLO, heal.SLO
 	slack := t.Facts.Deadline // a probe scheduled this long before healing can still meet the deadline
 	if which == Gap {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
 	"nines/results"
@@ -18,8 +19,8 @@ func trial(name string, change func(*analysis.Summary)) analysis.Summary {
 		Facts: results.Facts{Trial: name, System: "raft", Adapter: "raft", Nodes: []string{"n1", "n2", "n3"}, Guarantees: results.Guarantees{Replicated: true}},
 		Episodes: []analysis.Episode{{
 			Fault: "kill(leader)", Start: 5000, HealFrom: 7000, Evidence: "n1 was down",
-			Inject: analysis.Window{SLO: analysis.Outage{Length: 1000}, Gap: analysis.Outage{Length: 1100}},
-			Heal:   analysis.Window{SLO: analysis.Outage{Length: 50}, Gap: analysis.Outage{Length: 20, Censored: true}},
+			Inject: downtime.Window{SLO: analysis.Outage{Length: 1000}, Gap: analysis.Outage{Length: 1100}},
+			Heal:   downtime.Window{SLO: analysis.Outage{Length: 50}, Gap: analysis.Outage{Length: 20, Censored: true}},
 			OutSLO: analysis.Stretches{Count: 2, Total: 1050, Longest: 1000}, Out: analysis.Stretches{Count: 2, Total: 1120, Longest: 1100, Censored: true},
 		}},
 	}
@@ -90,10 +91,10 @@ func TestOverlappingEpisodes(t *testing.T) {
 			return analysis.Stretches{Count: 1, Total: ms, Longest: ms, Censored: censored}
 		}
 		s.Episodes = []analysis.Episode{
-			{Fault: "kill(leader)", Start: 10_000, HealFrom: 12_000, Inject: analysis.Window{SLO: analysis.Outage{Start: 10_000, Length: 18_000}, Gap: analysis.Outage{Start: 10_000, Length: 18_000}},
+			{Fault: "kill(leader)", Start: 10_000, HealFrom: 12_000, Inject: downtime.Window{SLO: analysis.Outage{Start: 10_000, Length: 18_000}, Gap: analysis.Outage{Start: 10_000, Length: 18_000}},
 				OutSLO: out(10_000, true), Out: out(10_000, true)},
 			{Fault: "kill(leader)", Start: 20_000, HealFrom: 22_000, OutSLO: out(8000, false), Out: out(8000, false), Unready: true},
-			{Fault: "kill(leader)", Start: 40_000, HealFrom: 42_000, Inject: analysis.Window{SLO: analysis.Outage{Start: 40_000, Length: 2000}, Gap: analysis.Outage{Start: 40_000, Length: 2000}},
+			{Fault: "kill(leader)", Start: 40_000, HealFrom: 42_000, Inject: downtime.Window{SLO: analysis.Outage{Start: 40_000, Length: 2000}, Gap: analysis.Outage{Start: 40_000, Length: 2000}},
 				OutSLO: out(2000, false), Out: out(2000, false)},
 		}
 		for i := range s.Episodes {
@@ -267,9 +268,9 @@ func TestWritesAreDown(t *testing.T) {
 		s.Facts.Deadline = 100_000_000
 		e := &s.Episodes[0]
 		e.HealFrom = 25_000
-		e.Inject, e.Heal, e.Out, e.OutSLO = analysis.Window{}, analysis.Window{}, analysis.Stretches{}, analysis.Stretches{}
+		e.Inject, e.Heal, e.Out, e.OutSLO = downtime.Window{}, downtime.Window{}, analysis.Stretches{}, analysis.Stretches{}
 		e.OutWrites = gap(4000)
-		e.ByKind = []analysis.EpKind{{Kind: "read"}, {Kind: "write", Inject: analysis.Window{SLO: analysis.Outage{Start: 5000, Length: 4000}}, OutSLO: gap(4000)}}
+		e.ByKind = []downtime.EpKind{{Kind: "read"}, {Kind: "write", Inject: downtime.Window{SLO: analysis.Outage{Start: 5000, Length: 4000}}, OutSLO: gap(4000)}}
 	})
 	systems := Collect([]Run{{Dir: "r", Summaries: []analysis.Summary{s}}}, SLOOutage)
 	e := yearly("kill(leader)", 3)

@@ -69,7 +69,7 @@
 // check could have changed, and injections that began during another fault or before the system had recovered. In the
 // JSON, estimate_s is null if there is no downtime, or if gaps in the measurements could add more than 25% to it.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package project
 
 // Year is the length of a year in seconds.

@@ -72,8 +72,6 @@ type Projection struct {
 
 	// LowerBound means that some outages had not ended when observation stopped.
 	LowerBound bool `json:"lower_bound"`
-	// NoError is always empty. It remains for compatibility.
-	NoError string `json:"no_standard_error,omitempty"`
 	// Ruled is the upper bound on yearly downtime at mid rates if no injected fault caused an outage,
 	// and otherwise NaN.
 	Ruled Figure `json:"at_most_s"`
@@ -262,8 +260,6 @@ type Advice struct {
 	// Less is how many seconds the suggested measurement could take off the upper bound of the yearly
 	// downtime.
 	Less Figure `json:"less_s"`
-	// StdErr is always NaN. It remains for compatibility.
-	StdErr Figure `json:"standard_error_then_s"`
 }
 
 // An Aim is the purpose of a suggested measurement.
@@ -271,10 +267,6 @@ type Aim string
 
 // The possible values of [Aim].
 const (
-	// NoStdErr was the aim of advice on a class without a standard error.
-	//
-	// Deprecated: No advice has this aim any more.
-	NoStdErr Aim = "have a standard error"
-	Hidden   Aim = "see what it may cost" // the class was not measured, or its faults were too short
-	Tighter  Aim = "narrow the range"     // more episodes would narrow the class's range
+	Hidden  Aim = "see what it may cost" // the class was not measured, or its faults were too short
+	Tighter Aim = "narrow the range"     // more episodes would narrow the class's range
 )

@@ -17,29 +17,29 @@ import (
 )
 
 // restarted returns a trial of 60 s in which n3 is down from 5 s to 10 s.
-func restarted(r analysis.Redundancy, behind *redundancy.Behind) analysis.Summary {
+func restarted(r redundancy.Episode, behind *redundancy.Behind) analysis.Summary {
 	stall := plottest.Stall{Fault: "crash(n3)", Nodes: []string{"n3"}, From: 5, To: 10}
 	s := plottest.Trial(plottest.Service{Name: "raft", Median: 1, Stalls: []plottest.Stall{stall}}, plottest.Config{Seconds: 60, Rate: 10, Seed: 1})
 	r.Resolution, r.Error, r.Tolerance = 100, 100, 500
 	r.Replicas = []redundancy.Replica{{Node: "n3", Lacking: r.Lacking, Behind: behind}}
 	s.Episodes[0].Redundancy = &r
-	s.ReplicaLag = &analysis.ReplicaLag{Step: 20000, Nodes: []redundancy.NodeLag{{Node: "n1", MS: []int{0, 0, 0}}, {Node: `<n3>"`, MS: []int{15000, 20000, 0}}}}
+	s.ReplicaLag = &redundancy.Lag{Step: 20000, Nodes: []redundancy.NodeLag{{Node: "n1", MS: []int{0, 0, 0}}, {Node: `<n3>"`, MS: []int{15000, 20000, 0}}}}
 	return s
 }
 
-var unending = analysis.Redundancy{Lacking: 55000, AfterHealing: 50000, Censored: true, Transfers: new(4)}
+var unending = redundancy.Episode{Lacking: 55000, AfterHealing: 50000, Censored: true, Transfers: new(4)}
 
 func TestSummarySaysHowReplicasCaughtUp(t *testing.T) {
 	const never = "A replica never caught up: in raft #1, n3 was 18 s behind when "
 	notSeen := analysis.MS(math.NaN())
 	for _, c := range []struct {
 		name       string
-		redundancy analysis.Redundancy
+		redundancy redundancy.Episode
 		behind     *redundancy.Behind
 		want       []string
 	}{
-		{"at once", analysis.Redundancy{Lacking: 5099, AfterHealing: 99}, nil, []string{"Full redundancy was back within 100 ms after healing."}},
-		{"slowly", analysis.Redundancy{Lacking: 17000, AfterHealing: 12000, Transfers: new(1)}, nil, []string{"crash(n3) for 5 s 17.0 s 12.0 s 1"}},
+		{"at once", redundancy.Episode{Lacking: 5099, AfterHealing: 99}, nil, []string{"Full redundancy was back within 100 ms after healing."}},
+		{"slowly", redundancy.Episode{Lacking: 17000, AfterHealing: 12000, Transfers: new(1)}, nil, []string{"crash(n3) for 5 s 17.0 s 12.0 s 1"}},
 		{"not under load", unending, &redundancy.Behind{Never: true, From: 10000, To: 60000, Lag: 18000, Transfers: 4, CaughtUp: 64000}, []string{
 			never + "the load ended, 50 s after crash(n3) was healed. It went through 4 state transfers in that time. Without load, it caught up in 4 s.",
 			"A replica never caught up after crash(n3) in raft.", "≥ 55.0 s ≥ 50.0 s 4",

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/internal/speed"
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
 	"nines/bench"
@@ -52,7 +53,7 @@ func TestConflictsHaveTablesAndAPanelForEachRegion(t *testing.T) {
 		s.Facts.System = fmt.Sprintf("epaxos,conflicts=%v", s.Facts.Conflicts)
 		s.Facts.Variant = []results.Variable{{Name: "conflicts", Value: fmt.Sprint(s.Facts.Conflicts)}}
 		s.Response = latency(20 + percent)
-		s.ByRegion = []analysis.RegionLatency{{Region: "near", Response: latency(10 + percent)}, {Region: "far", Response: latency(30 + percent)}}
+		s.ByRegion = []speed.RegionLatency{{Region: "near", Response: latency(10 + percent)}, {Region: "far", Response: latency(30 + percent)}}
 		all = append(all, s)
 	}
 	mustSay(t, text(tablesIn(all, "conflicts")...), "0% | 50%", "epaxos | 20.0 ms | 70.0 ms", "epaxos | 40.0 ms | 140 ms")

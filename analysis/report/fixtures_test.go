@@ -11,6 +11,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/calibration"
 	"nines/analysis/compare"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/project"
 	"nines/analysis/saturation"
@@ -54,9 +55,9 @@ func checkpointed() (all []analysis.Summary) {
 			e.Nodes, e.Start, e.HealFrom = []string{"n1"}, 5000, 9000
 			gap := analysis.Outage{Start: 5000, Length: 4250}
 			gap.Censored = strings.HasPrefix(s.Facts.System, "hashiraft") && every == "5000"
-			e.ByNode = []analysis.EpNode{
-				{Node: "n1", Inject: analysis.Window{Gap: gap}},
-				{Node: "n2", Inject: analysis.Window{Gap: analysis.Outage{Start: 5000, Length: 9000}}}, // n2 is not the faulty node
+			e.ByNode = []downtime.EpNode{
+				{Node: "n1", Inject: downtime.Window{Gap: gap}},
+				{Node: "n2", Inject: downtime.Window{Gap: analysis.Outage{Start: 5000, Length: 9000}}}, // n2 is not the faulty node
 			}
 			all = append(all, s)
 		}
@@ -139,7 +140,7 @@ func electionTimeoutRun() (all []analysis.Summary) {
 		s.UnnecessaryElections = changes - 2
 		s.Episodes = nil
 		for _, fault := range []string{"kill(leader)", "isolate(leader)", "kill(leader)"} {
-			e := analysis.Episode{Fault: fault, Evidence: "injected", Outcome: analysis.Outcome{Changes: &none}}
+			e := analysis.Episode{Fault: fault, Evidence: "injected", Outcome: downtime.Outcome{Changes: &none}}
 			if strings.HasPrefix(fault, "kill") {
 				e.Outcome.Changes = &one
 				e.LeaderDown = true
@@ -157,7 +158,7 @@ func failoverRun() []analysis.Summary {
 	all := quickstart()[1:2]
 	for i := range all[0].Episodes {
 		e := &all[0].Episodes[i]
-		e.Failover = &analysis.Failover{Noticed: 1012, Write: analysis.Phase{After: 1060}, All: analysis.Phase{After: 350}, Asked: 21.4}
+		e.Failover = &downtime.Failover{Noticed: 1012, Write: downtime.Phase{After: 1060}, All: downtime.Phase{After: 350}, Asked: 21.4}
 		e.Detect = 1032
 		e.OutWrites, e.OutReads = analysis.Stretches{Count: 1, Total: 1060, Longest: 1060}, analysis.Stretches{}
 	}
@@ -301,11 +302,11 @@ func series() []Part {
 	right := quickstart()[1]
 	right.Facts.System, right.Facts.Election, right.Episodes = "raft", 500*time.Millisecond, nil
 	right.Facts.Reported = []bench.Reported{{Source: "a paper", Fault: "kill(leader)", Outcome: "quick", NewLeader: bench.Figure{Median: 105 * time.Millisecond, Max: 100 * time.Millisecond}}}
-	none := analysis.InDoubt{Max: analysis.MS(math.NaN())}
+	none := downtime.InDoubt{Max: analysis.MS(math.NaN())}
 	for i := range 10 {
 		right.Episodes = append(right.Episodes,
-			analysis.Episode{Fault: "kill(leader)", Evidence: "killed", Detect: analysis.MS(100 + i), InDoubt: none, Outcome: analysis.Outcome{Ending: analysis.Recovered, After: 1000, Timeouts: 2}},
-			analysis.Episode{Fault: "isolate(leader)", Evidence: "cut", Detect: 9999, InDoubt: analysis.InDoubt{Max: analysis.MS(1000 + i)}, Outcome: analysis.Outcome{Ending: analysis.Unharmed}})
+			analysis.Episode{Fault: "kill(leader)", Evidence: "killed", Detect: analysis.MS(100 + i), InDoubt: none, Outcome: downtime.Outcome{Ending: analysis.Recovered, After: 1000, Timeouts: 2}},
+			analysis.Episode{Fault: "isolate(leader)", Evidence: "cut", Detect: 9999, InDoubt: downtime.InDoubt{Max: analysis.MS(1000 + i)}, Outcome: downtime.Outcome{Ending: analysis.Unharmed}})
 	}
 	broken := right
 	broken.Facts.System, broken.Facts.Reported, broken.Facts.ElectionMax = "broken", nil, 750*time.Millisecond

@@ -8,6 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
+	"nines/analysis/internal/verdict"
 	"nines/internal/test/golden"
 )
 
@@ -40,8 +41,8 @@ func TestAllowedAnomaliesAreReported(t *testing.T) {
 		return c
 	}
 	all := withChecks(analysis.VerdictNA,
-		observed(analysis.Check{Name: "linearizable", Reads: &analysis.ReadAnomalies{Stale: 4, RolledBack: 2}}),
-		observed(analysis.Check{Name: "durable", Anomaly: analysis.AnomalyLostWrite, Keys: 104}),
+		observed(analysis.Check{Name: "linearizable", Reads: &verdict.ReadAnomalies{Stale: 4, RolledBack: 2}}),
+		observed(analysis.Check{Name: "durable", Anomaly: verdict.AnomalyLostWrite, Keys: 104}),
 		observed(analysis.Check{Name: "exclusive", Anomaly: "two lock holders"}))
 	all[1].Writes = &analysis.Writes{Acknowledged: 500, Lost: 104, Before: 3, Deposed: 101, Queued: 99}
 	got := summaryOf(t, all, View{})
@@ -51,8 +52,8 @@ func TestAllowedAnomaliesAreReported(t *testing.T) {
 }
 
 func TestPageKeepsAllowedAnomaliesApartFromFailedChecks(t *testing.T) {
-	witness := []analysis.Witness{{What: "key 0 was 1", Node: "n1", Sent: 7200, Done: 7201}}
-	failed := analysis.Check{Name: "durable", Verdict: analysis.VerdictIllegal, Anomaly: analysis.AnomalyLostWrite, Witness: witness}
+	witness := []verdict.Witness{{What: "key 0 was 1", Node: "n1", Sent: 7200, Done: 7201}}
+	failed := analysis.Check{Name: "durable", Verdict: analysis.VerdictIllegal, Anomaly: verdict.AnomalyLostWrite, Witness: witness}
 	allowed := analysis.Check{
 		Name: "exclusive", Verdict: analysis.VerdictNA, Observed: analysis.VerdictIllegal, Anomaly: "two lock holders", Waiver: "a lease can expire", Witness: witness,
 	}
@@ -79,12 +80,12 @@ func TestPageKeepsAllowedAnomaliesApartFromFailedChecks(t *testing.T) {
 
 func TestViolationIsExplainedInTheSummary(t *testing.T) {
 	all := withChecks(analysis.VerdictIllegal, analysis.Check{
-		Name: "linearizable", Verdict: analysis.VerdictIllegal, Anomaly: analysis.AnomalyStaleRead, Fault: "fault 5 one-way(leader -> rest)", Leaders: "n1 (term 2)",
-		Witness: []analysis.Witness{{What: "key 0 was 1", Node: "n1", Role: "deposed leader", Sent: 7200, Done: 7201}},
+		Name: "linearizable", Verdict: analysis.VerdictIllegal, Anomaly: verdict.AnomalyStaleRead, Fault: "fault 5 one-way(leader -> rest)", Leaders: "n1 (term 2)",
+		Witness: []verdict.Witness{{What: "key 0 was 1", Node: "n1", Role: "deposed leader", Sent: 7200, Done: 7201}},
 	})
 	all[1].Facts.Settings = map[string]string{"version": "v3.5.2"}
 	got := summaryOf(t, all, View{Command: []string{"nines", "run", "stale.yaml"}})
-	mustSay(t, got, "bad #1", analysis.AnomalyStaleRead, "7.2000 7.2010 n1 (deposed leader) key 0 was 1",
+	mustSay(t, got, "bad #1", verdict.AnomalyStaleRead, "7.2000 7.2010 n1 (deposed leader) key 0 was 1",
 		"fault 5 one-way(leader -> rest)", "n1 (term 2)", "version=v3.5.2", "nines run stale.yaml")
 	golden.Open(t).Check(t, "summary", got)
 

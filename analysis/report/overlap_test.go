@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
@@ -73,7 +74,7 @@ func TestOverlappingFaultsShareAnOutage(t *testing.T) {
 			if got := s.Episodes[0].Outcome.Ending; (got == analysis.Unharmed || got == analysis.Degraded) != none {
 				t.Errorf("the first fault's outcome is %q", got)
 			}
-			if got := s.Episodes[0].Outcome.Ending; got == analysis.BeyondHealing {
+			if got := s.Episodes[0].Outcome.Ending; got == downtime.BeyondHealing {
 				t.Error("the first fault is blamed for the outage after its healing")
 			}
 			summary := shardEnding(t, []analysis.Summary{*s})

@@ -6,6 +6,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/section"
+	"nines/analysis/internal/speed"
 	"nines/results"
 )
 
@@ -15,7 +16,7 @@ func TestTheReportNamesLocations(t *testing.T) {
 		s.Facts.Adapter = s.Facts.System
 		s.Facts.Placement = &results.Placement{Regions: []string{"Dallas", "Washington", "London"}, Leader: "n2", Failure: failure}
 		s.Roles = []analysis.NodeRoles{{Node: node, Spans: []analysis.RoleSpan{{To: 60000, Role: analysis.RoleLeads}}}}
-		s.ByRegion = []analysis.RegionLatency{{Region: "Dallas", Steady: analysis.Quantiles{N: 500, P50: 64}}}
+		s.ByRegion = []speed.RegionLatency{{Region: "Dallas", Steady: analysis.Quantiles{N: 500, P50: 64}}}
 	}
 	lead(&all[0], "n2", "")
 	lead(&all[1], "n2", "")

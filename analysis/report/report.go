@@ -10,7 +10,7 @@
 // Wording and layout may change between versions. Programs should read summary.csv and the JSON
 // files.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package report
 
 import (

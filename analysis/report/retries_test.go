@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
 	"nines/results"
@@ -21,7 +22,7 @@ func throttled(attempts uint32, change func(*analysis.Episode)) analysis.Summary
 	}
 	e := &s.Episodes[0]
 	e.For = 2000
-	e.Outcome = analysis.Outcome{Ending: analysis.UntilHealed}
+	e.Outcome = downtime.Outcome{Ending: downtime.UntilHealed}
 	change(e)
 	return s
 }
@@ -38,23 +39,23 @@ func TestSummarySaysWhatOutlastedTheFault(t *testing.T) {
 		want     string
 	}{
 		{"down to the end", 4, func(e *analysis.Episode) {
-			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: 6000, Censored: true}
+			e.Outcome = downtime.Outcome{Ending: downtime.BeyondHealing, After: 6000, Censored: true}
 		}, stillDown + storm},
 		{"down to the end, which an election could explain", 4, func(e *analysis.Episode) {
 			neverRecovers(e)
-			e.Outcome = analysis.Outcome{Ending: analysis.UntilHealed, After: 6000, Censored: true}
+			e.Outcome = downtime.Outcome{Ending: downtime.UntilHealed, After: 6000, Censored: true}
 		}, stillDown + storm},
 		{"recovered, with a short outage at the end", 4, func(e *analysis.Episode) {
 			neverRecovers(e)
 			e.Outcome.Ending, e.OutWrites.Censored = analysis.Recovered, true
 		}, "Stayed overloaded"},
 		{"back late, without retries", 1, func(e *analysis.Episode) {
-			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: 5000}
+			e.Outcome = downtime.Outcome{Ending: downtime.BeyondHealing, After: 5000}
 		}, "the last outage ended 5 s after throttle(leader, 0.1) was healed."},
 		{"a few requests succeed", 4, neverRecovers, "Stayed overloaded: in raft #1, goodput had not recovered 5.6 s after"},
 		{"only the outage ends", 4, func(e *analysis.Episode) {
 			neverRecovers(e)
-			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: 5000}
+			e.Outcome = downtime.Outcome{Ending: downtime.BeyondHealing, After: 5000}
 		}, "Stayed overloaded"},
 		{"back with the fault", 4, func(*analysis.Episode) {}, ""},
 	} {
@@ -101,7 +102,7 @@ func TestStayedOverloadedNeedsEvidence(t *testing.T) {
 }
 
 func TestAttemptsAreDescribedOnlyWithRetries(t *testing.T) {
-	s := throttled(1, func(e *analysis.Episode) { e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: 5000} })
+	s := throttled(1, func(e *analysis.Episode) { e.Outcome = downtime.Outcome{Ending: downtime.BeyondHealing, After: 5000} })
 	got := summaryLine(t, s)
 	mustSay(t, got, "Stayed down")
 	mustNotSay(t, got, "In that time")
@@ -130,14 +131,14 @@ func TestStayedDownCountsFromTheLastHealing(t *testing.T) {
 		{"healed first", 3000, 6000, true, "still down 6 s after throttle(leader, 0.1) was healed"},
 	} {
 		s := throttled(4, func(e *analysis.Episode) {
-			e.Outcome = analysis.Outcome{Ending: analysis.BeyondHealing, After: c.after, Censored: c.censored}
+			e.Outcome = downtime.Outcome{Ending: downtime.BeyondHealing, After: c.after, Censored: c.censored}
 			if c.censored {
 				neverRecovers(e)
 			}
 		})
 		earlier := s.Episodes[0]
 		earlier.Fault, earlier.Start, earlier.HealFrom, earlier.Until = "isolate(n2)", 1000, c.healed, 2000
-		earlier.Outcome = analysis.Outcome{Ending: analysis.Unharmed}
+		earlier.Outcome = downtime.Outcome{Ending: analysis.Unharmed}
 		s.Episodes = []analysis.Episode{earlier, s.Episodes[0]}
 		var out strings.Builder
 		if err := Ending(&out, []analysis.Summary{s}, View{}); err != nil {

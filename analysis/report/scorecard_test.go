@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/project"
 	"nines/analysis/saturation"
@@ -35,7 +36,7 @@ func injections(system, fault string, gap float64) analysis.Summary {
 	s.Facts.Election = time.Second
 	for i := range s.Episodes {
 		if gap >= 4 {
-			s.Episodes[i].Outcome.Ending = analysis.UntilHealed
+			s.Episodes[i].Outcome.Ending = downtime.UntilHealed
 		}
 	}
 	return s

@@ -12,8 +12,10 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/number"
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
+	"nines/analysis/internal/speed"
 	"nines/analysis/plot/plottest"
 	"nines/bench"
 	"nines/internal/test/golden"
@@ -68,10 +70,10 @@ func TestSectionContent(t *testing.T) {
 		{"long lists are bounded", "faults", plottest.Cells([]string{"etcdraft"}, 1, 60)[:1], []string{"episodes.json"}},
 		{"a weak percentile", "speed", edited(quickstart()[1:2], func(all []analysis.Summary) {
 			all[0].Response = analysis.Quantiles{N: 9000, P50: 1, P95: 3, P99: 5, P999: 70, Max: 90}
-			all[0].Independent = []analysis.Independent{{Of: "response", Q: 0.999, N: 22, Need: 3688}}
+			all[0].Independent = []speed.Independent{{Of: "response", Q: 0.999, N: 22, Need: 3688}}
 		}), []string{"| 1.00 | ", "| 5.00 | ≈ 70.0 | 90.0;"}},
 		{"the interval within one trial", "availability", edited(plottest.OneSample(), func(all []analysis.Summary) {
-			all[0].SuccessRatio, all[0].SuccessRange, all[0].SuccessBy = 0.9, analysis.Range{Mean: 0.9, Lo: 0.8, Hi: 0.95}, "batch means"
+			all[0].SuccessRatio, all[0].SuccessRange, all[0].SuccessBy = 0.9, number.Range{Mean: 0.9, Lo: 0.8, Hi: 0.95}, "batch means"
 		}), []string{"null | 90% (80% to 95%)"}},
 		{"no steady state", "steady-state", edited(quickstart(), func(all []analysis.Summary) { all[1].Steady.Refused, all[1].Steady.Cut = true, nan }),
 			[]string{"etcdraft | 2000 (1980 to 2020) |", "| 0 | 5000;", "etcdraft #1"}},

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/loss"
 	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/internal/test/golden"
@@ -34,7 +35,7 @@ func TestUnprovenLossIsABound(t *testing.T) {
 		change(&s.Facts)
 		metrics := []string{"lost_writes", "writes_lost"}
 		if s.Facts.Object == bench.Messages {
-			s.Messages = new(analysis.Messages)
+			s.Messages = new(loss.Messages)
 			metrics = append(metrics, "lost_messages")
 		}
 		for _, id := range metrics {

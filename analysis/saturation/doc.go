@@ -22,5 +22,5 @@
 // A search keeps to its time limit, but always has at least four open-loop trials, and four rounds if systems are
 // compared.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package saturation

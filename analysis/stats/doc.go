@@ -12,7 +12,7 @@
 //
 // NaN values are ignored everywhere. No function modifies its arguments.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package stats
 
 import (

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"nines/analysis"
+	"nines/analysis/internal/record"
 	"nines/internal/base/buildid"
 	"nines/results"
 )
@@ -29,7 +30,7 @@ func Summarize(dir string) (analysis.Summary, error) {
 }
 
 // isLong reports whether a trial needs so much memory that it should be analysed alone.
-func isLong(dir string) bool { return hasMore(dir, analysis.DefaultWhole) }
+func isLong(dir string) bool { return hasMore(dir, record.DefaultWhole) }
 
 // isLarge reports whether a trial would need hundreds of megabytes at [GCPercent].
 func isLarge(dir string) bool { return hasMore(dir, 200_000) }

@@ -32,7 +32,7 @@
 // and an insert has a new key, so a write may take effect once per attempt without a violation. Each attempt but the
 // last is due when its request was, and done when the next attempt is sent.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package balance
 
 import (

@@ -8,5 +8,5 @@
 // Counts are exact: once the load has ended they equal those in the trial's summary. Gauges
 // are as old as the last View.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package watch

@@ -1,7 +1,7 @@
 // Package committest has test helpers for the atomic commit protocols: simulated clusters under a
 // list-append workload, checks of their histories, and a measurement of the cost of one transaction.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package committest
 
 import (

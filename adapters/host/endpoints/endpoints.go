@@ -1,7 +1,7 @@
 // Package endpoints is the host for existing clusters. It only knows the addresses of their nodes: it
 // neither starts nor stops processes, and it injects no faults.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package endpoints
 
 import (

@@ -4,5 +4,5 @@
 // The nodes under test send heartbeats to each other. Missing heartbeats show which links are cut, and
 // late ones show the delay of each link.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package hosttest

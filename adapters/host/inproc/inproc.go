@@ -7,7 +7,7 @@
 // shorten the start. They have their normal rate before the first request. A library with its own timers, such as
 // hashicorp/raft, waits for its whole timeout.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package inproc
 
 import (

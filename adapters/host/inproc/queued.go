@@ -22,11 +22,6 @@ type Queued struct {
 	on *eventloop.Loop
 }
 
-// QueuedCaps is a set of faults that a [Queued] cluster supports.
-//
-// Deprecated: A Queued cluster supports all of [Caps].
-const QueuedCaps = chaos.CanKill | chaos.CanCrash | chaos.CanLink | chaos.CanLead | chaos.CanDouble | chaos.CanAppend | chaos.CanDisk
-
 // Queue is like [Start] but returns a [Queued] cluster.
 func Queue(cfg Config, open replica.Open) (*Queued, error) {
 	q := &Queued{on: eventloop.New(cfg.Idle)}

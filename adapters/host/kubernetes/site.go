@@ -5,7 +5,7 @@
 // Every object that nines creates is owned by a Job that runs no pods. nines keeps extending the Job's
 // deadline, so Kubernetes deletes all the objects soon after nines exits, for any reason.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package kubernetes
 
 import (

@@ -6,5 +6,5 @@
 // A binary that uses this package calls [Main] first. It then calls [Find], starts the trial's process
 // with [Door.Confine], and in that process calls [Open] to create the site for a cluster.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package sandbox

@@ -7,5 +7,5 @@
 //
 // A binary that uses this package calls [Main] first. [Open] creates the site for a cluster.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package ssh

@@ -36,5 +36,5 @@
 // A crash can lose unsynced writes, and an fsync takes time. Input that arrives while a node is taking a
 // step is batched into its next step.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package sim

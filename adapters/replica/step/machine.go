@@ -8,7 +8,7 @@
 // A driver executes the output. [Open] runs a Machine as a cluster node, in real time or on an event
 // loop. Package sim runs a whole cluster in one goroutine, event by event.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package step
 
 import (

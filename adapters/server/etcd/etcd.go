@@ -1,7 +1,7 @@
 // Package etcd has the settings of the etcd server and the processes of a node. Its client is in package
 // etcdclient.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package etcd
 
 import (

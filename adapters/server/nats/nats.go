@@ -1,7 +1,7 @@
 // Package nats has the settings of NATS with JetStream and the processes of a node. Its client is in
 // package natsclient.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package nats
 
 import (

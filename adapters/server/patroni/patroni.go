@@ -5,7 +5,7 @@
 // Failovers in quick succession can promote a node that was running pg_rewind, with a timeline ID that is
 // already in use. Two logs then have the same "selected new timeline ID", and the replicas diverge.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package patroni
 
 import (

@@ -2,7 +2,7 @@
 // independent PostgreSQL server, which holds one shard of the keys, and a coordinator that is part of
 // nines. The coordinator and the client are in package pg2pcclient.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package pg2pc
 
 import (

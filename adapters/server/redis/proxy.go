@@ -37,10 +37,3 @@ listen master
 	const file = "haproxy.cfg"
 	return host.Process{Argv: []string{program, "-db", "-f", file}, Files: map[string]string{file: b.String()}}
 }
-
-// Proxy is [Config.Proxy] for servers without a password.
-//
-// Deprecated: Use [Config.Proxy].
-func Proxy(program string, all []host.Place, at string) host.Process {
-	return Config{}.Proxy(program, all, at)
-}

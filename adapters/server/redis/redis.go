@@ -1,7 +1,7 @@
 // Package redis has the settings of Redis with Sentinel and of Redis Cluster, and the processes of a node: one
 // server, with or without a Sentinel. Its client is in package redisclient.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package redis
 
 import (

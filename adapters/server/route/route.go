@@ -1,7 +1,7 @@
 // Package route defines how an application's clients reach a multi-node server, and runs the proxies
 // that some routes need on the clients' machine.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package route
 
 import (

@@ -1,7 +1,7 @@
 // Package servertest has helpers for testing server adapters. It runs nodes on this machine's loopback
 // interface, without network faults, or in a sandbox.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package servertest
 
 import (

@@ -1,7 +1,7 @@
 // Package zookeeper has the settings of ZooKeeper and the processes of a node. Its client is in package
 // zookeeperclient.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package zookeeper
 
 import (

@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
@@ -123,7 +124,7 @@ func (c *Criterion) finish(r Result, subject string, from ...*group) Result {
 		for _, t := range g.trials {
 			failed := i == 0 && view.CountsAgainst(t) && c.Left.Metric.ID != verdict
 			unfinished := view.UnfinishedOperation(t)
-			if i == 0 && r.Status != Fail && unfinished != nil && unfinished.Status == analysis.OperationFailed {
+			if i == 0 && r.Status != Fail && unfinished != nil && unfinished.Status == downtime.OperationFailed {
 				return Result{Subject: subject, Status: Fail, Certain: c.EverySample(), Detail: "trial " + t.Facts.Trial + ": " + whyUnfinished(unfinished)}
 			}
 			if r.Status == Pass && (failed || unfinished != nil || t.Facts.Interrupted != nil || t.Facts.Failure != "") {

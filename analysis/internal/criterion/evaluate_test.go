@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -25,7 +26,7 @@ func trial(system string, repeat int, outages ...analysis.MS) *analysis.Summary 
 		addWriteOutage(s, start, length)
 		s.Episodes = append(s.Episodes, analysis.Episode{
 			Fault: "kill(leader)", Evidence: "killed", Start: start, Until: start + 10_000,
-			OutWrites: analysis.Stretches{Total: length}, Outcome: analysis.Outcome{Ending: analysis.Recovered},
+			OutWrites: analysis.Stretches{Total: length}, Outcome: downtime.Outcome{Ending: analysis.Recovered},
 		})
 	}
 	return s
@@ -102,7 +103,7 @@ func TestEveryInjectionMustMeetTheBound(t *testing.T) {
 	expect("write_downtime(a) > 1.5s", trials, nil, "fail a: 1 s")
 	expect("error_rate(b) <= 0.1%", trials, nil, "pass b: 0.1%")
 	expect("error_rate(b) = 0", trials, nil, "fail b: 0.1%")
-	trials[1].Episodes[1].Outcome.Ending = analysis.Livelock
+	trials[1].Episodes[1].Outcome.Ending = downtime.Livelock
 	expect("outcome = recovered", trials, nil, "fail a: 4 recovered, 1 livelock", "pass b")
 	trials[1].Episodes[1].Fault = "pause(leader)"
 	expect("write_downtime(fault=kill(leader)) < 5s", trials, nil, "pass a", "pass b")

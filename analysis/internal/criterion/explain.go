@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
@@ -171,11 +172,11 @@ func whyFailed(t *analysis.Summary) string {
 }
 
 // whyUnfinished says where an operation stopped.
-func whyUnfinished(o *analysis.Operation) string {
+func whyUnfinished(o *downtime.Operation) string {
 	switch o.Status {
-	case analysis.OperationFailed:
+	case downtime.OperationFailed:
 		return "the operation failed at " + view.StoppedAt(o)
-	case analysis.OperationUnmeasured:
+	case downtime.OperationUnmeasured:
 		return "the operation ran past the measured period at " + view.StoppedAt(o)
 	}
 	return "the operation stopped unfinished at " + view.StoppedAt(o)

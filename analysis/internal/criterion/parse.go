@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/bench"
 	"nines/internal/base/humanize"
@@ -211,7 +212,7 @@ func parseWords(id metric.ID, text string) (words []string, err error) {
 	known := []string{string(analysis.VerdictOK), string(analysis.VerdictIllegal)}
 	if id == outcome {
 		known = nil
-		for _, e := range []analysis.Ending{analysis.Unharmed, analysis.Degraded, analysis.OnHealing, analysis.Recovered, analysis.OnAndOff, analysis.UntilHealed, analysis.BeyondHealing, analysis.Livelock} {
+		for _, e := range []analysis.Ending{analysis.Unharmed, analysis.Degraded, downtime.OnHealing, analysis.Recovered, downtime.OnAndOff, downtime.UntilHealed, downtime.BeyondHealing, downtime.Livelock} {
 			known = append(known, string(e))
 		}
 	}

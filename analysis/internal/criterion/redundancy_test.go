@@ -4,22 +4,23 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/internal/redundancy"
 )
 
 func TestThresholdsOfACatchUp(t *testing.T) {
 	for name, c := range map[string]struct {
-		redundancy analysis.Redundancy
+		redundancy redundancy.Episode
 		want       map[string]Status
 	}{
-		"at once": {analysis.Redundancy{Lacking: 5100, AfterHealing: 100, Transfers: new(0)}, map[string]Status{
+		"at once": {redundancy.Episode{Lacking: 5100, AfterHealing: 100, Transfers: new(0)}, map[string]Status{
 			"full_redundancy < 6s": Pass, "full_redundancy < 4s": Fail, "catch_up < 1s": Pass, "state_transfers = 0": Pass,
 			"catch_up_latency_p99 < 1s": Pass,
 		}},
-		"slow": {analysis.Redundancy{Lacking: 9000, AfterHealing: 4000, Latency: &analysis.Quantiles{N: 1000, P99: 300}}, map[string]Status{
+		"slow": {redundancy.Episode{Lacking: 9000, AfterHealing: 4000, Latency: &analysis.Quantiles{N: 1000, P99: 300}}, map[string]Status{
 			"catch_up < 1s": Fail, "catch_up < 4.05s": Inconclusive, "state_transfers = 0": Inconclusive,
 			"catch_up_latency_p99 < 1s": Pass, "catch_up_latency_p99 < 100ms": Fail,
 		}},
-		"unfinished": {analysis.Redundancy{Lacking: 9000, AfterHealing: 4000, Censored: true}, map[string]Status{
+		"unfinished": {redundancy.Episode{Lacking: 9000, AfterHealing: 4000, Censored: true}, map[string]Status{
 			"catch_up < 1s": Fail, "catch_up < 1m": Inconclusive,
 		}},
 	} {

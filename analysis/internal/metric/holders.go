@@ -3,6 +3,7 @@ package metric
 import (
 	"nines/analysis"
 	"nines/analysis/internal/flaws"
+	"nines/analysis/internal/handover"
 	"nines/results"
 )
 
@@ -14,8 +15,8 @@ const (
 )
 
 func holders() []Metric {
-	of := func(m Metric, read func(*analysis.Holders) Sample) Metric {
-		orNone := func(h *analysis.Holders) Sample {
+	of := func(m Metric, read func(*handover.Holders) Sample) Metric {
+		orNone := func(h *handover.Holders) Sample {
 			if h == nil {
 				return None()
 			}
@@ -32,11 +33,11 @@ func holders() []Metric {
 		of(Metric{
 			ID: Handovers, Unit: Count, Label: "handovers", Aggregate: Sum,
 			Definition: "elections of a new holder of the lock, or of the same contender with a new lease",
-		}, func(h *analysis.Holders) Sample { return Of(h.Handovers) }),
+		}, func(h *handover.Holders) Sample { return Of(h.Handovers) }),
 		of(Metric{
 			ID: NeedlessHandovers, Unit: Count, Label: "needless handovers", Aggregate: Sum,
 			Definition: "handovers at which the previous holder had not crashed, and was neither paused nor isolated",
-		}, func(h *analysis.Holders) Sample {
+		}, func(h *handover.Holders) Sample {
 			if h.Needless == nil {
 				return None()
 			}
@@ -45,6 +46,6 @@ func holders() []Metric {
 		of(Metric{
 			ID: HolderOverlap, Unit: Milliseconds, Label: "two holders", Join: Added,
 			Definition: "total time in which two or more contenders believed that they held the lock",
-		}, func(h *analysis.Holders) Sample { return Of(h.Overlap) }),
+		}, func(h *handover.Holders) Sample { return Of(h.Overlap) }),
 	}
 }

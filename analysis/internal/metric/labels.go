@@ -1,10 +1,13 @@
 package metric
 
-import "nines/analysis"
+import (
+	"nines/analysis"
+	"nines/analysis/internal/downtime"
+)
 
 // OfLabel returns a metric's value for one label of a request log. Labels have only the metrics of full
 // outages and the error rate. A metric of one injection gets the label's longest outage.
-func OfLabel(id ID, s *analysis.Summary, l *analysis.LabelOut) Sample {
+func OfLabel(id ID, s *analysis.Summary, l *downtime.LabelOut) Sample {
 	m := id.Metric()
 	// A label's outages are those of one kind only if all its requests are of that kind.
 	sameStream := m.Stream == AllProbes || m.Stream == WriteProbes && l.Writes == l.Requests || m.Stream == ReadProbes && l.Writes == 0

@@ -3,6 +3,7 @@ package metric
 import (
 	"nines/analysis"
 	"nines/analysis/internal/flaws"
+	"nines/analysis/internal/loss"
 	"nines/results"
 )
 
@@ -62,8 +63,8 @@ func messages() []Metric {
 		}
 		return m
 	}
-	of := func(m Metric, read func(*analysis.Messages) Sample) Metric {
-		orNone := func(all *analysis.Messages) Sample {
+	of := func(m Metric, read func(*loss.Messages) Sample) Metric {
+		orNone := func(all *loss.Messages) Sample {
 			if all == nil {
 				return None()
 			}
@@ -75,17 +76,17 @@ func messages() []Metric {
 		m.Episode = func(e *Episode) Sample { return orNone(e.Messages) }
 		return m
 	}
-	count := func(id ID, label, definition string, read func(*analysis.Messages) int) Metric {
+	count := func(id ID, label, definition string, read func(*loss.Messages) int) Metric {
 		declared := Metric{ID: id, Unit: Count, Label: label, Definition: definition, Aggregate: Sum, Tables: MessageFaultTable}
 		declared.Group = flaws.Record
 		declared.Safety = true
-		return of(declared, func(m *analysis.Messages) Sample { return Of(read(m)) })
+		return of(declared, func(m *loss.Messages) Sample { return Of(read(m)) })
 	}
 	endToEnd := func(id ID, label string, q float64, which string, join Join) Metric {
 		m := of(Metric{
 			ID: id, Unit: Milliseconds, Label: label, Missing: TooFewSamples, Group: groupOfQuantile(q), Join: join,
 			Definition: which + " time from the scheduled send time of a message until its first delivery, or of a write until a watcher had its value or a later one, over the whole measured period",
-		}, func(m *analysis.Messages) Sample {
+		}, func(m *loss.Messages) Sample {
 			if m.EndToEnd == nil {
 				return None()
 			}
@@ -98,15 +99,15 @@ func messages() []Metric {
 		renamed(writeDowntime(), PublishDowntime, "publish downtime", "total time in which no node confirmed a message"+untilNext),
 		renamed(readDowntime(), DeliveryDowntime, "delivery downtime", "total time in which no new message reached a consumer, also because none could be published"+untilNext),
 		renamed(lostWrites(), LostMessages, "lost messages", "confirmed messages that were never delivered; a lower bound unless the broker reported that it held no more").in(MessageFaultTable),
-		count(DuplicatedMessages, "duplicated", "deliveries of a message that had been delivered before, or of an event to the same watcher", func(m *analysis.Messages) int { return m.Duplicated }),
-		count(ReorderedMessages, "reordered", "messages that a consumer received after a later one of the same publisher, or events that a watcher received after a later one", func(m *analysis.Messages) int { return m.Reordered }),
-		count(UnexpectedMessages, "unexpected", "deliveries of a message or an event that was damaged, rejected or never sent", func(m *analysis.Messages) int { return m.Unexpected }),
+		count(DuplicatedMessages, "duplicated", "deliveries of a message that had been delivered before, or of an event to the same watcher", func(m *loss.Messages) int { return m.Duplicated }),
+		count(ReorderedMessages, "reordered", "messages that a consumer received after a later one of the same publisher, or events that a watcher received after a later one", func(m *loss.Messages) int { return m.Reordered }),
+		count(UnexpectedMessages, "unexpected", "deliveries of a message or an event that was damaged, rejected or never sent", func(m *loss.Messages) int { return m.Unexpected }),
 		endToEnd(EndToEndP50, "p50 end to end", 0.5, "median", Percentile),
 		endToEnd(EndToEndP99, "p99 end to end", 0.99, "99th percentile of the", Percentile),
 		endToEnd(EndToEndMax, "max end to end", 1, "longest", HighestPart),
 		of(Metric{
 			ID: BacklogTime, Unit: Milliseconds, Label: "backlog time", Group: flaws.Duration, Join: HighestPart, Tables: MessageFaultTable, Requires: Broker,
 			Definition: "time from the end of the delivery outage, or from the start of the fault if there was none, until every earlier message had been delivered",
-		}, func(m *analysis.Messages) Sample { return Of(m.Backlog) }),
+		}, func(m *loss.Messages) Sample { return Of(m.Backlog) }),
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/record"
+	"nines/analysis/internal/speed"
 	"nines/analysis/internal/validity"
 	"nines/analysis/stats"
 	"nines/internal/measurement/trialkind"
@@ -153,7 +154,7 @@ func (x Sample) allowingFor(lower, upper float64) Sample {
 func highestPercentile(all *analysis.Quantiles, q, further float64) float64 {
 	n := int(all.N)
 	rank := stats.Rank(q, n+int(further))
-	known := []analysis.Point{{Q: 0.5, MS: all.P50}, {Q: 0.9, MS: all.P90}, {Q: 0.95, MS: all.P95}, {Q: 0.99, MS: all.P99}, {Q: 0.999, MS: all.P999}, {Q: 1, MS: all.Max}}
+	known := []speed.Point{{Q: 0.5, MS: all.P50}, {Q: 0.9, MS: all.P90}, {Q: 0.95, MS: all.P95}, {Q: 0.99, MS: all.P99}, {Q: 0.999, MS: all.P999}, {Q: 1, MS: all.Max}}
 	highest := math.Inf(1)
 	for _, p := range append(known, all.Curve...) {
 		if stats.Rank(p.Q, n) >= rank && float64(p.MS) < highest {

@@ -7,6 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/flaws"
+	"nines/analysis/internal/speed"
 	"nines/internal/measurement/trialpart"
 )
 
@@ -101,9 +102,9 @@ func AllRequests(trial []*analysis.Summary) *analysis.Summary {
 	if all == nil || !trialpart.AreAll(len(trial), &last.Facts) {
 		return nil
 	}
-	var regions []analysis.RegionLatency
+	var regions []speed.RegionLatency
 	for _, r := range all.ByRegion {
-		regions = append(regions, analysis.RegionLatency{Region: r.Region, Response: r.Response})
+		regions = append(regions, speed.RegionLatency{Region: r.Region, Response: r.Response})
 	}
 	return &analysis.Summary{
 		Facts:       last.Facts,

@@ -5,6 +5,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/flaws"
+	"nines/analysis/internal/redundancy"
 	"nines/analysis/internal/speed"
 	"nines/results"
 )
@@ -17,7 +18,7 @@ const (
 	CatchUpP99     ID = "catch_up_latency_p99_ms"
 )
 
-func redundancy() []Metric {
+func redundancyMetrics() []Metric {
 	all := []Metric{
 		{
 			ID: FullRedundancy, Unit: Milliseconds, Label: "without full redundancy", Group: flaws.Duration,
@@ -49,7 +50,7 @@ func redundancy() []Metric {
 	return all
 }
 
-func ofRedundancy(read func(*analysis.Redundancy) Sample) func(*Episode) Sample {
+func ofRedundancy(read func(*redundancy.Episode) Sample) func(*Episode) Sample {
 	return func(e *Episode) Sample {
 		if e.Redundancy == nil {
 			return None()
@@ -72,9 +73,9 @@ func fullRedundancy(e *Episode) Sample {
 	return longest
 }
 
-func catchUp(r *analysis.Redundancy) Sample { return timeOutOfSync(r, r.AfterHealing, r.Resolution) }
+func catchUp(r *redundancy.Episode) Sample { return timeOutOfSync(r, r.AfterHealing, r.Resolution) }
 
-func timeOutOfSync(r *analysis.Redundancy, ms, within analysis.MS) Sample {
+func timeOutOfSync(r *redundancy.Episode, ms, within analysis.MS) Sample {
 	x := Observed(ms, r.Censored)
 	if !x.Present() {
 		return None()
@@ -88,14 +89,14 @@ func timeOutOfSync(r *analysis.Redundancy, ms, within analysis.MS) Sample {
 	return x
 }
 
-func stateTransfers(r *analysis.Redundancy) Sample {
+func stateTransfers(r *redundancy.Episode) Sample {
 	if r.Transfers == nil {
 		return None()
 	}
 	return Of(*r.Transfers)
 }
 
-func catchUpP99(r *analysis.Redundancy) Sample {
+func catchUpP99(r *redundancy.Episode) Sample {
 	const q = 0.99
 	x := Latency(r.Latency, q)
 	x.Weak = x.Present() && !speed.Supported(q, int(r.Latency.N))
@@ -112,7 +113,7 @@ func GoodDuringCatchUp() Metric {
 	m := FaultSuccessRatio.Metric()
 	m.Definition = "fraction of the requests scheduled during the catch-up that succeeded within the deadline"
 	m.Missing = NotApplicable
-	m.Episode = ofRedundancy(func(r *analysis.Redundancy) Sample {
+	m.Episode = ofRedundancy(func(r *redundancy.Episode) Sample {
 		if r.Requests == nil || r.Requests.Due == 0 {
 			return None()
 		}

@@ -4,6 +4,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/flaws"
+	"nines/analysis/internal/loss"
 	"nines/results"
 )
 
@@ -14,7 +15,7 @@ const (
 )
 
 func watchers() []Metric {
-	missed := func(m *analysis.Messages, of *analysis.Summary) Sample {
+	missed := func(m *loss.Messages, of *analysis.Summary) Sample {
 		if m == nil || of.Watchers == nil {
 			return None()
 		}

@@ -6,13 +6,14 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/downtime"
 )
 
 // sloEpisode returns an injection from the given time until 10 s later. Reads were out for 9 s of it.
 func sloEpisode(all analysis.Outages, start analysis.MS, writes analysis.Stretches) *Episode {
 	return &Episode{
 		Trial: &analysis.Summary{ByKind: []analysis.KindOut{{Kind: "read", SLO: probed()}, {Kind: "write", SLO: all}}},
-		Episode: &analysis.Episode{Start: start, Until: start + 10_000, ByKind: []analysis.EpKind{
+		Episode: &analysis.Episode{Start: start, Until: start + 10_000, ByKind: []downtime.EpKind{
 			{Kind: "read", OutSLO: analysis.Stretches{Total: 9000}},
 			{Kind: "write", OutSLO: writes},
 		}},

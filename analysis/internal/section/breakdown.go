@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/availability"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
@@ -13,7 +14,7 @@ import (
 	"nines/internal/base/humanize"
 )
 
-func worstOf(windows []analysis.Worst, length time.Duration) metric.Sample {
+func worstOf(windows []availability.Worst, length time.Duration) metric.Sample {
 	if w, ok := analysis.WorstAt(windows, length); ok {
 		return metric.Of(w.Ratio)
 	}
@@ -83,9 +84,9 @@ func subsetsOf(s *view.System) (all []requestSubset) {
 }
 
 // metric returns a metric that is read from this subset alone.
-func (p requestSubset) metric(id metric.ID, read func(*analysis.Share) metric.Sample) metric.Metric {
+func (p requestSubset) metric(id metric.ID, read func(*availability.Share) metric.Sample) metric.Metric {
 	return id.Metric().FromTrial(func(s *analysis.Summary) metric.Sample {
-		if at := slices.IndexFunc(s.Shares, func(x analysis.Share) bool { return p == requestSubset{x.Kind, x.Node, x.Phase} }); at >= 0 {
+		if at := slices.IndexFunc(s.Shares, func(x availability.Share) bool { return p == requestSubset{x.Kind, x.Node, x.Phase} }); at >= 0 {
 			return read(&s.Shares[at])
 		}
 		return metric.Inapplicable()
@@ -94,8 +95,8 @@ func (p requestSubset) metric(id metric.ID, read func(*analysis.Share) metric.Sa
 
 func (p requestSubset) totals() []metric.Metric {
 	return []metric.Metric{
-		p.metric(metric.Requests, func(x *analysis.Share) metric.Sample { return metric.Of(x.Due) }),
-		p.metric(metric.SuccessRatio, func(x *analysis.Share) metric.Sample {
+		p.metric(metric.Requests, func(x *availability.Share) metric.Sample { return metric.Of(x.Due) }),
+		p.metric(metric.SuccessRatio, func(x *availability.Share) metric.Sample {
 			return metric.Sample{Value: bounded.Exact(float64(x.Ratio)), Base: float64(x.Due)}
 		}),
 	}
@@ -103,7 +104,7 @@ func (p requestSubset) totals() []metric.Metric {
 
 func (p requestSubset) windows() []metric.Metric {
 	worst := func(id metric.ID, length time.Duration) metric.Metric {
-		return p.metric(id, func(x *analysis.Share) metric.Sample { return worstOf(x.Worst, length) })
+		return p.metric(id, func(x *availability.Share) metric.Sample { return worstOf(x.Worst, length) })
 	}
 	return append(p.totals(), worst(metric.Worst10s, 10*time.Second), worst(metric.Worst1s, time.Second), worst(metric.Worst100ms, 100*time.Millisecond))
 }

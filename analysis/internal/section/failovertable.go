@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/verdict"
 	"nines/analysis/internal/view"
 	"nines/internal/base/faultexpr"
 	"nines/internal/base/faultkind"
@@ -138,7 +139,7 @@ func anomaliesUnder(in view.Injections) Cell {
 		trials = appendNew(trials, e.Trial)
 	}
 	seen, _, violated := anomaliesIn(trials)
-	for _, anomaly := range []string{analysis.AnomalyNeverCameBack, analysis.AnomalyDiverged, analysis.AnomalyNotConverged} {
+	for _, anomaly := range []string{analysis.AnomalyNeverCameBack, verdict.AnomalyDiverged, analysis.AnomalyNotConverged} {
 		if slices.ContainsFunc(trials, func(t *analysis.Summary) bool { return withAnomaly(t, anomaly) != nil }) {
 			seen = appendNew(seen, anomaly)
 		}

@@ -7,6 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
@@ -207,7 +208,7 @@ func outcomes(run *view.Run, step view.Step) Table {
 // outcomeCell summarises the outcomes of some injections.
 func outcomeCell(in view.Injections, leaderChanges bool) Cell {
 	used, status := in.Used()
-	var all []analysis.Outcome
+	var all []downtime.Outcome
 	for _, e := range used {
 		o := e.Outcome
 		if !leaderChanges {

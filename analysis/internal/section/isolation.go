@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/analysis"
+	"nines/analysis/internal/verdict"
 	"nines/analysis/internal/view"
 	"nines/analysis/txn"
 )
@@ -12,7 +12,7 @@ import (
 // isolation reports the strongest isolation level that all of a system's histories satisfy, and an anomaly
 // that rules out a stronger one. It says nothing if they are all strictly serializable as claimed.
 func isolation(s *view.System) []Message {
-	var weakest *analysis.Isolation
+	var weakest *verdict.Isolation
 	levels := append(txn.Levels(), "")
 	for _, t := range s.Trials {
 		for _, c := range t.Checks {

@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/verdict"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 	"nines/internal/measurement/trialkind"
@@ -19,7 +20,7 @@ import (
 // end with the same data. These findings lead the summary.
 func unrecovered(run *view.Run) (all []Message) {
 	gone := func(t *analysis.Summary) bool { return withAnomaly(t, analysis.AnomalyNeverCameBack) != nil }
-	for _, anomaly := range []string{analysis.AnomalyNeverCameBack, analysis.AnomalyRewound, analysis.AnomalyDiverged, analysis.AnomalyNotConverged} {
+	for _, anomaly := range []string{analysis.AnomalyNeverCameBack, verdict.AnomalyRewound, verdict.AnomalyDiverged, analysis.AnomalyNotConverged} {
 		for _, s := range byBase(run) {
 			trials := slices.DeleteFunc(slices.Clone(s.Trials), func(t *analysis.Summary) bool {
 				return withAnomaly(t, anomaly) == nil || anomaly == analysis.AnomalyNotConverged && gone(t)
@@ -152,7 +153,7 @@ func whereAnomalies(s *view.System) string {
 // anomaliesIn names the anomalies other than lost writes, and the reasons why some are not violations.
 func anomaliesIn(trials []*analysis.Summary) (seen, waivers []string, violated bool) {
 	var (
-		reads  analysis.ReadAnomalies
+		reads  verdict.ReadAnomalies
 		others []string
 	)
 	for _, t := range trials {
@@ -162,12 +163,12 @@ func anomaliesIn(trials []*analysis.Summary) (seen, waivers []string, violated b
 				continue
 			}
 			switch r := c.Reads; {
-			case r != nil && *r != analysis.ReadAnomalies{}:
+			case r != nil && *r != verdict.ReadAnomalies{}:
 				reads.Stale, reads.RolledBack, reads.Rejected = reads.Stale+r.Stale, reads.RolledBack+r.RolledBack, reads.Rejected+r.Rejected
 				unwritten = max(unwritten, r.Unwritten-r.Rejected)
-			case c.Anomaly == analysis.AnomalyLostWrite, c.Anomaly == "" && c.Waiver == "": // these checks are reported elsewhere in the summary
+			case c.Anomaly == verdict.AnomalyLostWrite, c.Anomaly == "" && c.Waiver == "": // these checks are reported elsewhere in the summary
 				continue
-			case c.Anomaly == analysis.AnomalyRolledBack && reads.RolledBack > 0: // the linearizability check has counted them
+			case c.Anomaly == verdict.AnomalyRolledBack && reads.RolledBack > 0: // the linearizability check has counted them
 			default:
 				others = appendNew(others, cmp.Or(c.Anomaly, "a failed "+propertyName(c.Name, t.Facts.Guarantees)+" check"))
 			}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 )
@@ -83,7 +84,7 @@ func costliestStep(in view.Injections) Cell {
 		failed   int
 	}
 	all := []total{{name: "none"}}
-	add := func(name string, cost *analysis.OperationCost) {
+	add := func(name string, cost *downtime.OperationCost) {
 		at := slices.IndexFunc(all, func(t total) bool { return t.name == name })
 		if at < 0 {
 			at, all = len(all), append(all, total{name: name})
@@ -115,7 +116,7 @@ func costliestStep(in view.Injections) Cell {
 
 const outsideSteps = "outside the steps"
 
-func stepRole(s *analysis.OperationStep) string {
+func stepRole(s *downtime.OperationStep) string {
 	switch {
 	case s.Triggered != "":
 		return s.Action + " + " + s.Triggered
@@ -132,7 +133,7 @@ func costColumns(run *view.Run) []Column {
 }
 
 // costCells shows a cost, as lower bounds if partial is set.
-func costCells(e *metric.Episode, c *analysis.OperationCost, partial bool) []Cell {
+func costCells(e *metric.Episode, c *downtime.OperationCost, partial bool) []Cell {
 	cell := func(id metric.ID, x float64) Cell {
 		m := id.Metric()
 		sample := metric.Observed(x, partial)
@@ -153,7 +154,7 @@ func everyOperation(run *view.Run, step view.Step) Table {
 	t.eachListed(run, step, func(e *metric.Episode) {
 		for i := range e.Operations {
 			o := &e.Operations[i]
-			unfinished := o.Status != analysis.OperationFinished
+			unfinished := o.Status != downtime.OperationFinished
 			status := text(string(o.Status))
 			if unfinished {
 				status = Cell{Text: string(o.Status) + " at " + view.StoppedAt(o), Severity: view.Warning}
@@ -206,7 +207,7 @@ func operationSteps(run *view.Run, step view.Step) (all []Table) {
 func stepsOf(run *view.Run, e *metric.Episode) Table {
 	t := newTable("Steps in "+TrialName(e.Trial), 1, nameColumn("step"), nameColumn("node"), numberColumn("began at"), numberColumn("duration"))
 	t.Columns = append(t.Columns, costColumns(run)...)
-	sum := func(name string, duration Cell, cost *analysis.OperationCost, partial bool) {
+	sum := func(name string, duration Cell, cost *downtime.OperationCost, partial bool) {
 		t.add(append([]Cell{text(name), text(""), text(""), duration}, costCells(e, cost, partial)...)...)
 	}
 	for i := range e.Operations {
@@ -240,7 +241,7 @@ func stepsOf(run *view.Run, e *metric.Episode) Table {
 }
 
 // stepDuration leaves out the microseconds of a step that had nothing to wait for.
-func stepDuration(s *analysis.OperationStep) Cell {
+func stepDuration(s *downtime.OperationStep) Cell {
 	x := metric.Of(s.Duration)
 	if s.Duration < 1 {
 		x = metric.Of(0)
@@ -250,7 +251,7 @@ func stepDuration(s *analysis.OperationStep) Cell {
 }
 
 // stepCell names the step with the given index.
-func stepCell(o *analysis.Operation, index int) Cell {
+func stepCell(o *downtime.Operation, index int) Cell {
 	s := &o.Steps[index]
 	c := text(strings.TrimSpace(strconv.Itoa(index+1) + " " + s.Action + " " + s.Detail))
 	if s.Triggered != "" {

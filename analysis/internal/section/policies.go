@@ -7,6 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/speed"
 	"nines/analysis/internal/view"
 	"nines/internal/base/faultexpr"
 	"nines/results"
@@ -38,15 +39,15 @@ type period struct {
 	fault  string
 }
 
-func (p period) of(s *analysis.Summary) *analysis.Under {
-	if at := slices.IndexFunc(s.Under, func(u analysis.Under) bool { return p == period{u.Number, u.Fault} }); at >= 0 {
+func (p period) of(s *analysis.Summary) *speed.Under {
+	if at := slices.IndexFunc(s.Under, func(u speed.Under) bool { return p == period{u.Number, u.Fault} }); at >= 0 {
 		return &s.Under[at]
 	}
 	return nil
 }
 
 func (p period) metrics() []metric.Metric {
-	from := func(m metric.Metric, read func(*analysis.Under) float64) metric.Metric {
+	from := func(m metric.Metric, read func(*speed.Under) float64) metric.Metric {
 		return m.FromTrial(func(s *analysis.Summary) metric.Sample {
 			if u := p.of(s); u != nil {
 				return metric.Sample{Value: bounded.Exact(read(u)), Base: float64(u.Counts.Due)}
@@ -57,14 +58,14 @@ func (p period) metrics() []metric.Metric {
 	ratio := func(part, whole uint64) float64 { return float64(part) / float64(whole) }
 	success := metric.SuccessRatio.Metric()
 	return []metric.Metric{
-		from(success, func(u *analysis.Under) float64 { return ratio(u.Counts.Good, u.Counts.Due) }),
-		from(success, func(u *analysis.Under) float64 { return ratio(u.Reads.Good, u.Reads.Due) }),
-		from(success, func(u *analysis.Under) float64 { return ratio(u.Others.Good, u.Others.Due) }),
-		from(metric.ErrorRate.Metric(), func(u *analysis.Under) float64 { return metric.Errors(&u.Counts).Estimate }),
-		from(metric.ResponseP99.Metric(), func(u *analysis.Under) float64 { return float64(u.P99) }),
-		from(metric.Goodput.Metric(), func(u *analysis.Under) float64 { return float64(u.Counts.Good) / u.Seconds }),
-		from(metric.Metric{}, func(u *analysis.Under) float64 { return ratio(u.Tries, u.Counts.Due-u.Counts.Dropped) }),
-		from(metric.Metric{Unit: metric.Ratio}, func(u *analysis.Under) float64 { return ratio(u.OnHit, u.Counts.Due-u.Counts.Dropped) }),
+		from(success, func(u *speed.Under) float64 { return ratio(u.Counts.Good, u.Counts.Due) }),
+		from(success, func(u *speed.Under) float64 { return ratio(u.Reads.Good, u.Reads.Due) }),
+		from(success, func(u *speed.Under) float64 { return ratio(u.Others.Good, u.Others.Due) }),
+		from(metric.ErrorRate.Metric(), func(u *speed.Under) float64 { return metric.Errors(&u.Counts).Estimate }),
+		from(metric.ResponseP99.Metric(), func(u *speed.Under) float64 { return float64(u.P99) }),
+		from(metric.Goodput.Metric(), func(u *speed.Under) float64 { return float64(u.Counts.Good) / u.Seconds }),
+		from(metric.Metric{}, func(u *speed.Under) float64 { return ratio(u.Tries, u.Counts.Due-u.Counts.Dropped) }),
+		from(metric.Metric{Unit: metric.Ratio}, func(u *speed.Under) float64 { return ratio(u.OnHit, u.Counts.Due-u.Counts.Dropped) }),
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/internal/base/errorcount"
 	"nines/internal/base/humanize"
@@ -108,19 +109,19 @@ func errorTable(r *Report) Table {
 type noOp struct {
 	requests, outcome string
 	advice            string
-	count             func(*analysis.Responses) (part, whole uint64)
+	count             func(*record.Responses) (part, whole uint64)
 }
 
 var noOps = []noOp{
 	{
 		requests: "reads", outcome: "found no key",
 		advice: "Such a read transfers no value, so it may be faster than others. workload.preload writes the keys first.",
-		count:  func(r *analysis.Responses) (uint64, uint64) { return r.EmptyReads, r.Reads },
+		count:  func(r *record.Responses) (uint64, uint64) { return r.EmptyReads, r.Reads },
 	},
 	{
 		requests: "swaps", outcome: "found another value and changed nothing",
 		advice: "They count as successful requests. More keys or a less skewed distribution reduce the contention.",
-		count:  func(r *analysis.Responses) (uint64, uint64) { return r.UnmatchedSwaps, r.Swaps },
+		count:  func(r *record.Responses) (uint64, uint64) { return r.UnmatchedSwaps, r.Swaps },
 	},
 }
 

@@ -44,7 +44,7 @@ var sections = []struct {
 	{"timeouts", Lead, everywhere | Live, nil, tables(timeouts)},
 	{"snapshots", Lead, everywhere | Live, nil, tables(snapshots)},
 	{"redundancy", Lead, everywhere | Live, nil, several(replicaCounts)},
-	{"tolerance", Lead, everywhere | Live, nil, several(tolerance)},
+	{"tolerance", Lead, everywhere | Live, nil, several(toleranceTables)},
 	{resultsSection, Lead, files | Live, measurement, several(func(r *Report) []Table {
 		return append(r.results(false, false), r.transactionOverview(false)...)
 	})},
@@ -63,11 +63,11 @@ var sections = []struct {
 	{"fault-table", Details, Page, measurement, tables(faultCells)},
 	{"failover-table", Details, files | ShortMarkdown, measurement, tables(failoverCells)},
 	{"search-points", Details, files | ShortMarkdown, nil, tables(searchPoints)},
-	{"speed", Details, everywhere, measurement, tables(speed)},
+	{"speed", Details, everywhere, measurement, tables(speedTable)},
 	{"regions", Details, everywhere, measurement, tables(latencyByRegion)},
 	{"responses", Details, everywhere, measurement, tables(errorTable, noOpTable)},
 	{"latency", Details, everywhere, measurement, several(latencyDetails)},
-	{"availability", Details, everywhere, measurement, tables(availability, worstWindows)},
+	{"availability", Details, everywhere, measurement, tables(availabilityTable, worstWindows)},
 	{"failover", Details, everywhere, measurement, tables(Failover, recovery)},
 	{"after-healing", Details, everywhere | ShortMarkdown, measurement, tables(afterHealing)},
 	{"distribution", Details, everywhere, measurement, tables(downtimeDistribution)},

@@ -8,7 +8,9 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
+	"nines/analysis/internal/speed"
 	"nines/analysis/internal/view"
 	"nines/internal/base/faultstages"
 	"nines/internal/base/humanize"
@@ -41,7 +43,7 @@ func (t *Table) noteTotals(run *view.Run) {
 
 // withinTrial adds the confidence interval computed within a trial, for systems that have only one
 // trial.
-func (t *Table) withinTrial(run *view.Run, column int, interval func(*analysis.Summary) analysis.Range) {
+func (t *Table) withinTrial(run *view.Run, column int, interval func(*analysis.Summary) number.Range) {
 	for i, s := range run.Cells {
 		if v, within := t.Rows[i][column].Value, interval(s.Trials[0]); len(s.Trials) == 1 {
 			if v.Lo, v.Hi = within.Lo, within.Hi; v.HasInterval() {
@@ -51,19 +53,19 @@ func (t *Table) withinTrial(run *view.Run, column int, interval func(*analysis.S
 	}
 }
 
-func speed(r *Report) Table {
+func speedTable(r *Report) Table {
 	t := bySystem(r, "Throughput and latency, including faults", metric.SpeedTable.Metrics(metric.Throughput, metric.Goodput))
 	t.define("Latency counts successful requests only. Goodput counts requests that succeeded within the deadline.")
 	return t.pruned()
 }
 
-func availability(r *Report) Table {
+func availabilityTable(r *Report) Table {
 	shown := metric.AvailabilityTable.Metrics(metric.SuccessRatio, metric.IntervalAvailability, metric.UserUptime,
 		metric.Outages, metric.LongestOutage, metric.TotalDowntime, metric.TotalSLOOutage)
 	t := bySystem(r, "Availability", shown)
-	t.withinTrial(r.Run, 1, func(s *analysis.Summary) analysis.Range {
+	t.withinTrial(r.Run, 1, func(s *analysis.Summary) number.Range {
 		if s.SuccessBy == "" {
-			return analysis.Range{Lo: metric.None().Estimate}
+			return number.Range{Lo: metric.None().Estimate}
 		}
 		return s.SuccessRange
 	})
@@ -118,7 +120,7 @@ func steadyState(r *Report) Table {
 	for i := 2; i < len(t.Columns); i++ {
 		t.Columns[i] = t.Columns[i].defined(SteadyState.Term()).spread(EstimateOnly)
 	}
-	t.withinTrial(r.Run, 1, func(s *analysis.Summary) analysis.Range { return s.Steady.Rate })
+	t.withinTrial(r.Run, 1, func(s *analysis.Summary) number.Range { return s.Steady.Rate })
 	t.define("Times count from the start of the measured period, so a negative time is within the configured warm-up.")
 	for _, s := range r.Run.Trials {
 		if s.Steady.Refused {
@@ -190,7 +192,7 @@ func latencyBreakdown(s *analysis.Summary) Table {
 	t.addColumns(EstimateOnly, append(metrics(metric.ErrorRate), latencies...))
 	service := numberColumn("").defined(ResponseTime.Term())
 	t.Columns = append(t.Columns, service.headed("p50 service time"), service.headed("p99 service time"))
-	for _, l := range append([]analysis.Latency{{Response: s.Response, Service: s.Service}}, s.Latency...) {
+	for _, l := range append([]speed.Latency{{Response: s.Response, Service: s.Service}}, s.Latency...) {
 		name := "all"
 		switch {
 		case l.Kind != "":

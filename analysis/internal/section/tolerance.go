@@ -7,15 +7,15 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/analysis"
+	"nines/analysis/internal/tolerance"
 	"nines/analysis/internal/view"
 	"nines/internal/base/faultstages"
 	"nines/internal/base/humanize"
 )
 
-// tolerance shows how many nodes may be killed, which side of a network partition stays
+// toleranceTables shows how many nodes may be killed, which side of a network partition stays
 // available, and whether both agree with the protocol's guarantees.
-func tolerance(r *Report) []Table {
+func toleranceTables(r *Report) []Table {
 	maps := r.Run.ToleranceSweeps()
 	if len(maps) == 0 {
 		return nil
@@ -66,7 +66,7 @@ func toleranceAnswer(r *Report) []Table {
 		return nil
 	}
 	var all []Table
-	if tables := tolerance(r); len(tables) > 0 {
+	if tables := toleranceTables(r); len(tables) > 0 {
 		all = append(all, tables[0].pivot("Node failures that the protocol tolerates, by cluster size", 0, 2))
 	}
 	t := deviations(r.Run)
@@ -81,7 +81,7 @@ func toleranceResult(run *view.Run) Message {
 	evaluated, different, skipped, fromTheStart := 0, 0, 0, 0
 	for _, s := range run.Trials {
 		for _, v := range s.Tolerance {
-			differs := slices.ContainsFunc(v.Sides, func(s analysis.Side) bool { return !s.Reads.Agrees || !s.Writes.Agrees })
+			differs := slices.ContainsFunc(v.Sides, func(s tolerance.Side) bool { return !s.Reads.Agrees || !s.Writes.Agrees })
 			switch {
 			case v.Fault == "" && v.Unjudged == "" && differs:
 				fromTheStart++
@@ -121,7 +121,7 @@ func deviations(run *view.Run) Table {
 				if side.Dead {
 					nodes += " (dead)"
 				}
-				for i, x := range []analysis.Service{side.Reads, side.Writes} {
+				for i, x := range []tolerance.Service{side.Reads, side.Writes} {
 					if v.Unjudged != "" || x.Agrees {
 						continue
 					}

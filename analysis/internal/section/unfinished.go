@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 )
@@ -16,7 +16,7 @@ import (
 func unfinishedOperations(run *view.Run) (all []Message) {
 	type key struct {
 		fault  string
-		status analysis.OperationStatus
+		status downtime.OperationStatus
 	}
 	for _, s := range byBase(run) {
 		episodes := injectionsOf(s, "").Episodes
@@ -44,18 +44,18 @@ func unfinishedOperations(run *view.Run) (all []Message) {
 	return all
 }
 
-func unfinishedOperation(o *analysis.Operation, where string) Message {
+func unfinishedOperation(o *downtime.Operation, where string) Message {
 	const longestReason = 140
 	reason, log, _ := strings.Cut(o.Reason, "\n")
 	m := Message{Severity: view.Warning, Label: "Unfinished", Quote: logExcerpt(log)}
 	verb, consequence := "stopped", "Its results are lower bounds, and no threshold passes."
 	switch o.Status {
-	case analysis.OperationFailed:
+	case downtime.OperationFailed:
 		m.Severity, m.Label = view.Failure, "Operation failed"
 		consequence = "Its results are lower bounds, and every threshold fails."
-	case analysis.OperationExpired:
+	case downtime.OperationExpired:
 		consequence += ` If it only needs more time, raise the fault's "for".`
-	case analysis.OperationUnmeasured:
+	case downtime.OperationUnmeasured:
 		verb = "ran past the measured period"
 		consequence += " Measure for longer."
 	}
@@ -72,9 +72,9 @@ func unfinishedOperation(o *analysis.Operation, where string) Message {
 }
 
 // unreached returns the nodes that had no step by the time an operation stopped.
-func unreached(o *analysis.Operation) []string {
+func unreached(o *downtime.Operation) []string {
 	return slices.DeleteFunc(slices.Clone(o.Nodes), func(node string) bool {
-		return slices.ContainsFunc(o.Steps[:o.StoppedAt], func(s analysis.OperationStep) bool { return slices.Contains(s.Nodes, node) })
+		return slices.ContainsFunc(o.Steps[:o.StoppedAt], func(s downtime.OperationStep) bool { return slices.Contains(s.Nodes, node) })
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/roles"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 )
@@ -71,7 +72,7 @@ func upgradeOf(t *analysis.Summary) Message {
 }
 
 // upgradePath returns text such as "from 3.6.7 to 3.7.4 and back".
-func upgradePath(versions []analysis.NodeVersion) string {
+func upgradePath(versions []roles.NodeVersion) string {
 	path := "from " + versions[0].Version + " to " + versions[1].Version
 	switch changes := len(versions) - 1; {
 	case changes == 2:

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	"nines/analysis/internal/verdict"
 	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/measurement/trialkind"
@@ -147,7 +148,7 @@ func (r *Report) firstViolations() (tables []Table) {
 	return tables
 }
 
-func nodeWithRole(w *analysis.Witness) string {
+func nodeWithRole(w *verdict.Witness) string {
 	if w.Role == "" {
 		return w.Node
 	}
@@ -171,7 +172,7 @@ func (v Violation) Operations() Table {
 		if w.When != "" { // times as written in the analysed file
 			when, session = w.When, w.Who
 		}
-		if w.Class == analysis.Participant {
+		if w.Class == verdict.Participant {
 			session = ""
 		}
 		t.add(text(name), text(w.What), text(when), text(w.Outcome), text(nodeWithRole(w)), text(session), text(w.Under))

@@ -2,6 +2,7 @@ package section
 
 import (
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/measurement/trialkind"
@@ -57,7 +58,7 @@ func watchersByNode(r *Report) Table {
 		}
 		for _, w := range trial.Watchers.ByNode {
 			alone := *trial
-			alone.Watchers = &analysis.Watchers{Behind: w.Behind}
+			alone.Watchers = &downtime.Watchers{Behind: w.Behind}
 			behind := view.NewSystem(w.Node, []*analysis.Summary{&alone}).Value(metric.SilentlyBehind.Metric())
 			t.add(trialCell(trial), text(w.Node), count(w.Events), count(w.Errors), count(w.Compactions), value(behind))
 		}

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/availability"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 )
 
@@ -21,7 +23,7 @@ func (s *System) LatencyOrFailed(id metric.ID) (float64, Status) {
 	return v.Estimate, v.Validity.Status
 }
 
-func windowsOf(t *analysis.Summary, users bool) []analysis.Worst {
+func windowsOf(t *analysis.Summary, users bool) []availability.Worst {
 	if users {
 		return t.Windows.Users
 	}
@@ -118,7 +120,7 @@ func Interpolate(c []Point, x float64) float64 {
 }
 
 // LongestOutages is the median of the longest full outage in one phase of each episode that was probed.
-func LongestOutages(all []metric.Episode, phase func(*analysis.Episode) analysis.Window) Value {
+func LongestOutages(all []metric.Episode, phase func(*analysis.Episode) downtime.Window) Value {
 	var outages []metric.Sample
 	for _, e := range all {
 		probes := &e.Trial.Gaps

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/recordtest"
 	"nines/internal/measurement/shard"
@@ -27,7 +28,7 @@ func lateWrites(fault string, nodes int, lengths ...analysis.MS) *analysis.Summa
 		at := analysis.MS(20000 * i)
 		writes.SLO.List = append(writes.SLO.List, analysis.Outage{Start: at, Length: length, Lower: length - 20, Upper: length + 20})
 		s.Episodes = append(s.Episodes, analysis.Episode{Fault: fault, Evidence: "seen", For: 10000, Start: at, HealFrom: at + 10000, End: at + 10000, Until: at + 20000,
-			ByKind: []analysis.EpKind{{Kind: "write", OutSLO: analysis.Stretches{Total: length}}}})
+			ByKind: []downtime.EpKind{{Kind: "write", OutSLO: analysis.Stretches{Total: length}}}})
 	}
 	return s
 }

@@ -10,7 +10,7 @@ import (
 
 // A Histogram counts the requests of a system's trials by their latency.
 type Histogram struct {
-	Buckets  []analysis.Bucket // ascending and adjacent; empty if no request succeeded
+	Buckets  []record.Bucket // ascending and adjacent; empty if no request succeeded
 	Failed   uint64
 	Requests uint64 // 0 if the latency is unknown or withheld
 	Trials   []*analysis.Summary
@@ -44,14 +44,14 @@ func (s *System) Histogram() (h Histogram) {
 func (h Histogram) Share(n uint64) float64 { return float64(n) / float64(h.Requests) }
 
 // Coarse merges the buckets, so that the limits between them are 1, 2 or 5 times a power of ten.
-func (h Histogram) Coarse() (merged []analysis.Bucket) {
+func (h Histogram) Coarse() (merged []record.Bucket) {
 	for i, b := range h.Buckets {
 		digits := math.Round(1000 * float64(b.From) * 10) // a whole number for every limit
 		for digits >= 100 {
 			digits /= 10
 		}
 		if i == 0 || digits == 10 || digits == 20 || digits == 50 {
-			merged = append(merged, analysis.Bucket{From: b.From})
+			merged = append(merged, record.Bucket{From: b.From})
 		}
 		last := &merged[len(merged)-1]
 		last.To = b.To

@@ -5,6 +5,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/speed"
 )
 
 // AllClients stands for a region in [RegionLatencyOf], and selects the clients of all of them.
@@ -34,7 +35,7 @@ func RegionLatencyOf(region string, baseline bool) RegionLatency {
 			return id.Metric()
 		}
 		return id.Metric().FromTrial(func(s *analysis.Summary) metric.Sample {
-			at := slices.IndexFunc(s.ByRegion, func(l analysis.RegionLatency) bool { return l.Region == region })
+			at := slices.IndexFunc(s.ByRegion, func(l speed.RegionLatency) bool { return l.Region == region })
 			switch {
 			case at < 0:
 				return metric.Inapplicable()

@@ -5,10 +5,11 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/roles"
 )
 
 // hadRole reports whether a node had a role at any time in [from, to].
-func hadRole(node analysis.NodeRoles, role analysis.NodeRole, from, to analysis.MS) bool {
+func hadRole(node analysis.NodeRoles, role roles.NodeRole, from, to analysis.MS) bool {
 	return slices.ContainsFunc(node.Spans, func(s analysis.RoleSpan) bool { return s.Role == role && s.From <= to && s.To > from })
 }
 

@@ -71,11 +71,11 @@ func StayedDown(t *analysis.Summary, e *analysis.Episode) (after metric.Sample, 
 	lasted := o.After - (last.HealFrom - e.HealFrom)
 	downAtEnd := o.Censored && lasted > 0
 	switch o.Ending {
-	case analysis.BeyondHealing:
+	case downtime.BeyondHealing:
 		ok = downAtEnd || OutlastsElection(t, lasted)
-	case analysis.OnHealing, analysis.Livelock:
+	case downtime.OnHealing, downtime.Livelock:
 		ok = downAtEnd
-	case analysis.UntilHealed: // the episode ended so soon that an election may explain it
+	case downtime.UntilHealed: // the episode ended so soon that an election may explain it
 		_, overloaded := overloadedAtEnd(t, e)
 		ok = downAtEnd && overloaded
 	}

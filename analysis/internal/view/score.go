@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/saturation"
 	"nines/internal/comparison/scorecard"
@@ -215,7 +216,7 @@ func censoredIf(id metric.ID, decided func(*metric.Episode, metric.Sample) bool)
 }
 
 func endedByHealing(e *metric.Episode, _ metric.Sample) bool {
-	return slices.Contains([]analysis.Ending{analysis.UntilHealed, analysis.BeyondHealing, analysis.Livelock}, e.Outcome.Ending)
+	return slices.Contains([]analysis.Ending{downtime.UntilHealed, downtime.BeyondHealing, downtime.Livelock}, e.Outcome.Ending)
 }
 
 func outlastsFault(e *metric.Episode, x metric.Sample) bool {

@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/tolerance"
 )
 
 // A ToleranceSweep shows the availability of one system at several cluster sizes, for each number of
@@ -86,7 +87,7 @@ func toleranceRow(trials []*analysis.Summary) ToleranceRow {
 
 // add merges a result into its cell. A fault that both kills nodes and partitions the network has no
 // cell, and is ignored.
-func (r *ToleranceRow) add(v *analysis.Survival) {
+func (r *ToleranceRow) add(v *tolerance.Survival) {
 	living := 0
 	for _, s := range v.Sides {
 		if !s.Dead {
@@ -113,7 +114,7 @@ func (r *ToleranceRow) add(v *analysis.Survival) {
 	}
 }
 
-func standing(v *analysis.Survival, s analysis.Side) *Standing {
+func standing(v *tolerance.Survival, s tolerance.Side) *Standing {
 	if v.Unjudged != "" {
 		return &Standing{Says: NotJudged, Theory: NotJudged, Why: v.Unjudged}
 	}

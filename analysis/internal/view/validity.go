@@ -49,7 +49,7 @@ func validityOf(m metric.Metric, sample metric.Sample, trial *analysis.Summary, 
 			v.Status = max(v.Status, Invalid)
 		}
 		switch g.Name {
-		case analysis.GateCorrect, analysis.GateInterrupted, analysis.GateIndependent:
+		case analysis.GateCorrect, validity.GateInterrupted, validity.GateIndependent:
 			// These checks are reported elsewhere: in the consistency result, as a separate finding, and
 			// in Value.Weak.
 		default:

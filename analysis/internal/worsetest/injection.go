@@ -2,6 +2,7 @@ package worsetest
 
 import (
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/results"
 )
 
@@ -18,9 +19,9 @@ type Injection struct {
 // Summary returns the parts of the trial's analysis that a projection reads.
 func (j Injection) Summary() analysis.Summary {
 	ms := func(s float64) analysis.MS { return analysis.MS(1000 * s) }
-	kind := func(name string, outage float64, censored bool) analysis.EpKind {
-		return analysis.EpKind{
-			Kind: name, Inject: analysis.Window{SLO: analysis.Outage{Length: ms(outage)}},
+	kind := func(name string, outage float64, censored bool) downtime.EpKind {
+		return downtime.EpKind{
+			Kind: name, Inject: downtime.Window{SLO: analysis.Outage{Length: ms(outage)}},
 			OutSLO: analysis.Stretches{Total: ms(outage), Censored: censored},
 		}
 	}
@@ -30,7 +31,7 @@ func (j Injection) Summary() analysis.Summary {
 		Facts: results.Facts{Trial: "trial", System: "raft", Adapter: "raft", Nodes: []string{"n1", "n2", "n3"}, Guarantees: results.Guarantees{Replicated: true}},
 		Episodes: []analysis.Episode{{
 			Fault: j.Fault, HealFrom: ms(j.Length), Evidence: "n1 was down", Inject: all.Inject, OutSLO: all.OutSLO,
-			ByKind:     []analysis.EpKind{kind("read", j.Reads, false), kind("write", j.Writes, j.Unfinished)},
+			ByKind:     []downtime.EpKind{kind("read", j.Reads, false), kind("write", j.Writes, j.Unfinished)},
 			Unobserved: ms(j.Unobserved), Unready: j.Unready,
 		}},
 	}

@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/speed"
 	"nines/results"
 )
 
@@ -35,7 +37,7 @@ func campaignTrial(name string, n int, gap float64, seed uint64) analysis.Summar
 	for i := range s.Episodes {
 		s.Episodes[i].Step = i % 2
 	}
-	s.Latency = append(s.Latency, analysis.Latency{Phase: "before", Response: analysis.Quantiles{N: 500, P50: 1.1, P95: 2, P99: 2.7}})
+	s.Latency = append(s.Latency, speed.Latency{Phase: "before", Response: analysis.Quantiles{N: 500, P50: 1.1, P95: 2, P99: 2.7}})
 	return s
 }
 
@@ -44,17 +46,17 @@ func campaignTrial(name string, n int, gap float64, seed uint64) analysis.Summar
 func fillDowntime(e *analysis.Episode, st Stall) {
 	nan := analysis.MS(math.NaN())
 	e.For = analysis.MS(math.Round((st.To - st.From) * 1000))
-	e.Lasting = analysis.Lasting{From: nan, To: nan, Share: math.NaN(), Noise: math.NaN()}
+	e.Lasting = downtime.Lasting{From: nan, To: nan, Share: math.NaN(), Noise: math.NaN()}
 	if st.NA != "" {
 		none := analysis.Stretches{Total: nan, Longest: nan}
 		e.Out, e.OutSLO, e.OutReads, e.OutWrites = none, none, none, none
-		e.InjectReach, e.HealReach = analysis.Reach{Total: none, Partial: none}, analysis.Reach{Total: none, Partial: none}
+		e.InjectReach, e.HealReach = downtime.Reach{Total: none, Partial: none}, downtime.Reach{Total: none, Partial: none}
 		return
 	}
 	if st.Gap == 0 { // no election was needed
 		e.Detect = nan
 	}
-	for _, w := range []analysis.Window{e.Inject, e.Heal} {
+	for _, w := range []downtime.Window{e.Inject, e.Heal} {
 		addStretch(&e.Out, w.Gap)
 		addStretch(&e.OutSLO, w.SLO)
 	}
@@ -66,7 +68,7 @@ func fillDowntime(e *analysis.Episode, st Stall) {
 		e.InjectReach.Nodes = 1
 	}
 	if !st.NeverBack {
-		e.Lasting = analysis.Lasting{From: e.End, To: e.End + 2000, Share: 1, Noise: 0.01}
+		e.Lasting = downtime.Lasting{From: e.End, To: e.End + 2000, Share: 1, Noise: 0.01}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/bench"
 	"nines/results"
 )
@@ -19,7 +20,7 @@ func Commit() []analysis.Summary {
 		s.Facts.Workload, s.Facts.Txns = "append", true
 		s.Facts.Guarantees = results.Guarantees{Reads: "linearizable", Durability: "kill of all nodes", Partitioned: true, Txns: "strict-serializable"}
 		s.Checks[2] = analysis.Check{Name: "settled", Verdict: analysis.VerdictOK, Why: "no transaction in doubt and no key locked on 3 nodes"}
-		s.InDoubt = analysis.InDoubt{Txns: 14 - 8*i, Max: analysis.MS(4180 - 3200*i), Total: analysis.MS(52_310 - 47_000*i), Locks: analysis.MS(104_620 - 90_000*i)}
+		s.InDoubt = downtime.InDoubt{Txns: 14 - 8*i, Max: analysis.MS(4180 - 3200*i), Total: analysis.MS(52_310 - 47_000*i), Locks: analysis.MS(104_620 - 90_000*i)}
 		s.Episodes[0].InDoubt = s.InDoubt
 		all = append(all, s)
 	}

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/speed"
 	"nines/results"
 )
 
@@ -32,8 +34,8 @@ func Blocking() []analysis.Summary {
 				ms := analysis.MS(longest.Milliseconds() + int64(i%3))
 				e := &s.Episodes[i]
 				e.LeaderDown = true
-				e.Orphaned = analysis.InDoubt{Txns: 1, Max: ms, Total: ms, Locks: ms}
-				e.InDoubt = analysis.InDoubt{Txns: 11, Max: ms, Total: 5 * ms, Locks: 6 * ms}
+				e.Orphaned = downtime.InDoubt{Txns: 1, Max: ms, Total: ms, Locks: ms}
+				e.InDoubt = downtime.InDoubt{Txns: 11, Max: ms, Total: 5 * ms, Locks: 6 * ms}
 			}
 			all = append(all, s)
 		}
@@ -51,7 +53,7 @@ func Costs() []analysis.Summary {
 		s.Facts.Virtual, s.Facts.Adapter = true, name
 		s.Facts.Variant = []results.Variable{{Name: "span", Value: fmt.Sprint(n)}}
 		s.Service.P50 = 0.5
-		s.PerOp = analysis.PerOp{Messages: float64(4*n - 4), Syncs: float64(2*n - 1)}
+		s.PerOp = speed.PerOp{Messages: float64(4*n - 4), Syncs: float64(2*n - 1)}
 		s.Facts.Expected = &results.Expected{
 			Participants: n, Hop: 250 * time.Microsecond, Source: "A source, 2006", Differs: "It leaves something out.",
 			Formula: results.TxnCost{Messages: s.PerOp.Messages, Forced: s.PerOp.Syncs, Delays: 2}, Paper: results.TxnCost{Messages: float64(3*n - 3)},

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/speed"
 	"nines/results"
 )
 
@@ -56,6 +57,6 @@ func cell(name, fault string, length time.Duration, gap float64, repeat, episode
 	for i := range s.Episodes[:len(s.Episodes)-1] {
 		s.Episodes[i].Until = s.Episodes[i+1].Start
 	}
-	s.Latency = append(s.Latency, analysis.Latency{Phase: "before", Response: analysis.Quantiles{N: 200, P50: 1.1, P95: 2, P99: analysis.MS(2.5 + 0.01*float64(seed%10))}})
+	s.Latency = append(s.Latency, speed.Latency{Phase: "before", Response: analysis.Quantiles{N: 200, P50: 1.1, P95: 2, P99: analysis.MS(2.5 + 0.01*float64(seed%10))}})
 	return s
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/roles"
+	"nines/analysis/internal/speed"
 	"nines/internal/base/faultexpr"
 )
 
@@ -14,7 +16,7 @@ func fillHeatMap(sum *analysis.Summary, ops []op, c Config) {
 		return
 	}
 	width := math.Ceil(c.Seconds*1000/200/binMS) * binMS
-	h := analysis.Heat{BinMS: analysis.MS(width), PerDecade: 8, Columns: make([]analysis.HeatColumn, int(math.Ceil(c.Seconds*1000/width)))}
+	h := speed.Heat{BinMS: analysis.MS(width), PerDecade: 8, Columns: make([]speed.HeatColumn, int(math.Ceil(c.Seconds*1000/width)))}
 	tops := make([]float64, 59) // the last of the 60 rows is open-ended
 	for row := range tops {
 		tops[row] = h.Top(row)
@@ -46,7 +48,7 @@ func fillRoles(sum *analysis.Summary, s Service, c Config) {
 	for i := range nodes {
 		out[i] = analysis.NodeRoles{Node: nodes[i], Spans: []analysis.RoleSpan{{To: end, Role: analysis.RoleFollows}}}
 	}
-	turn := func(node int, at float64, role analysis.NodeRole) {
+	turn := func(node int, at float64, role roles.NodeRole) {
 		spans := out[node].Spans
 		last := &spans[len(spans)-1]
 		last.To = min(analysis.MS(at*1000), end)
@@ -64,7 +66,7 @@ func fillRoles(sum *analysis.Summary, s Service, c Config) {
 			turn(was, st.From, analysis.RoleDown)
 		} else {
 			turn(was, st.From+0.5, analysis.RoleNoLeader)
-			out[was].Cut = append(out[was].Cut, analysis.RoleCut{From: analysis.MS(st.From * 1000), To: min(analysis.MS(st.To*1000), end)})
+			out[was].Cut = append(out[was].Cut, roles.RoleCut{From: analysis.MS(st.From * 1000), To: min(analysis.MS(st.To*1000), end)})
 		}
 		leader = (leader + 1) % len(nodes)
 		turn(leader, st.From+st.Gap, analysis.RoleLeads)

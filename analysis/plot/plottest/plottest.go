@@ -5,7 +5,7 @@
 // metrics from the resulting samples. They are therefore consistent with one another, as in a real
 // trial.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package plottest
 
 import (
@@ -16,7 +16,9 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/record"
+	"nines/analysis/internal/speed"
 	"nines/internal/base/radixsort"
 	"nines/results"
 )
@@ -183,12 +185,12 @@ func measure(sum *analysis.Summary, ops []op, c Config) {
 	}
 	sum.IntervalAvailability = float64(up) / float64(max(len(sum.Timeline), 1))
 	for _, kind := range []string{"read", "write"} {
-		sum.Latency = append(sum.Latency, analysis.Latency{Kind: kind, Response: sum.Response, Service: sum.Service})
+		sum.Latency = append(sum.Latency, speed.Latency{Kind: kind, Response: sum.Response, Service: sum.Service})
 	}
 	for _, node := range sum.Facts.Nodes {
-		sum.Latency = append(sum.Latency, analysis.Latency{Node: node, Response: sum.Response, Service: sum.Service})
+		sum.Latency = append(sum.Latency, speed.Latency{Node: node, Response: sum.Response, Service: sum.Service})
 	}
-	sum.PerOp = analysis.PerOp{CPU: 58.3, Messages: 4.12, Bytes: 1370, Syncs: 0.83}
+	sum.PerOp = speed.PerOp{CPU: 58.3, Messages: 4.12, Bytes: 1370, Syncs: 0.83}
 }
 
 // countRequests counts the requests that were scheduled while each fault was active.
@@ -257,7 +259,7 @@ func quantiles(v []float64) analysis.Quantiles {
 	sortTimes(v)
 	out := percentiles(v)
 	for x := 1.0; len(v) > 0 && x <= float64(len(v)); x *= 1.1 {
-		out.Curve = append(out.Curve, analysis.Point{Q: 1 - 1/x, MS: quantile(v, 1-1/x)})
+		out.Curve = append(out.Curve, speed.Point{Q: 1 - 1/x, MS: quantile(v, 1-1/x)})
 	}
 	if n, _ := slices.BinarySearch(v, math.Inf(1)); n < len(v) {
 		successful := percentiles(v[:n])
@@ -311,7 +313,7 @@ func episode(sum *analysis.Summary, step int, st Stall, c Config) analysis.Episo
 	}
 	if st.NA != "" {
 		nan := analysis.MS(math.NaN())
-		none := analysis.Window{Gap: analysis.Outage{Start: nan, Length: nan}, SLO: analysis.Outage{Start: nan, Length: nan}}
+		none := downtime.Window{Gap: analysis.Outage{Start: nan, Length: nan}, SLO: analysis.Outage{Start: nan, Length: nan}}
 		e.Detect, e.Back95, e.Baseline, e.LostOps, e.Evidence = nan, nan, math.NaN(), math.NaN(), ""
 		e.HealBack, e.Inject, e.Heal = nan, none, none
 		fillDowntime(&e, st)
@@ -327,7 +329,7 @@ func episode(sum *analysis.Summary, step int, st Stall, c Config) analysis.Episo
 		gap := analysis.Outage{Start: analysis.MS(w[0]), Length: analysis.MS(math.Round(w[1] - w[0])), Censored: st.NeverBack}
 		slo := gap
 		slo.Length = max(slo.Length-60, 0)
-		win := analysis.Window{Gap: gap, SLO: slo}
+		win := downtime.Window{Gap: gap, SLO: slo}
 		if i == 0 {
 			e.Inject = win
 		} else {
@@ -337,7 +339,7 @@ func episode(sum *analysis.Summary, step int, st Stall, c Config) analysis.Episo
 		addOutage(&sum.SLO, slo)
 	}
 	for i, node := range sum.Facts.Nodes {
-		n := analysis.EpNode{Node: node, Inject: e.Inject, Heal: e.Heal}
+		n := downtime.EpNode{Node: node, Inject: e.Inject, Heal: e.Heal}
 		if node == first(st.Nodes) && !st.NeverBack {
 			n.Inject.Gap = analysis.Outage{Start: e.Start, Length: e.HealFrom - e.Start + 150}
 			n.Heal.Gap = analysis.Outage{}

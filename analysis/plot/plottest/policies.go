@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"nines/analysis"
+	"nines/analysis/internal/speed"
 	"nines/results"
 )
 
@@ -18,7 +19,7 @@ func Policies() []analysis.Summary {
 			s.Facts.Variant = []results.Variable{{Name: "policy", Value: policy}}
 			s.Facts.Policy = policy
 			on := [...]uint64{600, 200, 200}[i]
-			s.Under = []analysis.Under{
+			s.Under = []speed.Under{
 				countsUnder("", 0, 0, 600, 0),
 				countsUnder("delay(n1, 60ms)", 1, on, 600, 0),
 				countsUnder("kill(n1)", 2, on, 600, [...]uint64{0, 0, 200}[i]),
@@ -31,11 +32,11 @@ func Policies() []analysis.Summary {
 
 // countsUnder returns the results of 6 s under a fault, with half of the requests being reads. The
 // requests that were sent to the faulty node (on) fail unless they were retried.
-func countsUnder(fault string, number int, on, due, retried uint64) analysis.Under {
+func countsUnder(fault string, number int, on, due, retried uint64) speed.Under {
 	good := due - on + retried
-	u := analysis.Under{
+	u := speed.Under{
 		Fault: fault, Number: number, Seconds: 6, Counts: analysis.Counts{Due: due, OK: good, Good: good, Rejected: due - good},
-		Reads: analysis.Served{Due: due / 2, Good: good / 2}, Others: analysis.Served{Due: due / 2, Good: good / 2},
+		Reads: speed.Served{Due: due / 2, Good: good / 2}, Others: speed.Served{Due: due / 2, Good: good / 2},
 		P99: 4.5, Tries: due + retried, OnHit: on - retried,
 	}
 	if good < due {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"nines/analysis"
+	"nines/analysis/internal/tolerance"
 	"nines/results"
 )
 
@@ -29,8 +30,8 @@ func Tolerance() []analysis.Summary {
 		}
 	}
 	owners, raft := all[3].Tolerance, all[4].Tolerance // the sharded system with 2 nodes, and the quorum system with 3
-	raft[5].Sides[0].Reads = analysis.Service{Due: 26, Good: 26, Keys: 1, Served: 1}
-	owners[1].Sides[0].Writes = analysis.Service{Due: 50, Good: 3, Keys: 2, Partly: 1, Theory: 1}
+	raft[5].Sides[0].Reads = tolerance.Service{Due: 26, Good: 26, Keys: 1, Served: 1}
+	owners[1].Sides[0].Writes = tolerance.Service{Due: 50, Good: 3, Keys: 2, Partly: 1, Theory: 1}
 	last := &all[6].Tolerance[2]
 	last.Unjudged = "before the fault 3 of 26 reads at n4 were good"
 	return all
@@ -45,15 +46,15 @@ func nodeNames(n int) (names []string) {
 
 // survivals returns the results that the guarantees predict with n1 as leader, in this order: no fault,
 // kills that include n1, kills that do not, and partitions.
-func survivals(f results.Facts) []analysis.Survival {
+func survivals(f results.Facts) []tolerance.Survival {
 	nodes := f.Nodes
 	n := len(nodes)
 	leader := "n1"
 	if f.Guarantees.Partitioned {
 		leader = ""
 	}
-	var out []analysis.Survival
-	add := func(v analysis.Survival) {
+	var out []tolerance.Survival
+	add := func(v tolerance.Survival) {
 		v.Leader = leader
 		for i := range v.Sides {
 			s := &v.Sides[i]
@@ -63,9 +64,9 @@ func survivals(f results.Facts) []analysis.Survival {
 		}
 		out = append(out, v)
 	}
-	add(analysis.Survival{Sides: []analysis.Side{{Nodes: nodes}}})
+	add(tolerance.Survival{Sides: []tolerance.Side{{Nodes: nodes}}})
 	kill := func(name string, dead, living []string) {
-		v := analysis.Survival{Fault: name, Down: dead, Sides: []analysis.Side{{Nodes: living}, {Nodes: dead, Dead: true}}}
+		v := tolerance.Survival{Fault: name, Down: dead, Sides: []tolerance.Side{{Nodes: living}, {Nodes: dead, Dead: true}}}
 		if len(living) == 0 {
 			v.Sides = v.Sides[1:]
 		}
@@ -78,13 +79,13 @@ func survivals(f results.Facts) []analysis.Survival {
 		kill(fmt.Sprintf("kill(without-leader(%d))", k), nodes[n-k:], nodes[:n-k])
 	}
 	for k := 1; k < n; k++ {
-		add(analysis.Survival{Fault: fmt.Sprintf("partition(with-leader(%d) | rest)", k), Split: true, Sides: []analysis.Side{{Nodes: nodes[:k]}, {Nodes: nodes[k:]}}})
+		add(tolerance.Survival{Fault: fmt.Sprintf("partition(with-leader(%d) | rest)", k), Split: true, Sides: []tolerance.Side{{Nodes: nodes[:k]}, {Nodes: nodes[k:]}}})
 	}
 	return out
 }
 
-func expectedService(s *analysis.Side, f results.Facts) analysis.Service {
-	v := analysis.Service{Due: 26 * len(s.Nodes), Keys: 1, Agrees: true}
+func expectedService(s *tolerance.Side, f results.Facts) tolerance.Service {
+	v := tolerance.Service{Due: 26 * len(s.Nodes), Keys: 1, Agrees: true}
 	switch {
 	case f.Guarantees.Partitioned:
 		v.Keys = len(f.Nodes)

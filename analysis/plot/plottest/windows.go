@@ -5,6 +5,8 @@ import (
 	"math"
 
 	"nines/analysis"
+	"nines/analysis/internal/availability"
+	"nines/analysis/internal/number"
 )
 
 // fillWindows computes windowed availability by brute force over the timeline. It also fills in the
@@ -22,16 +24,16 @@ func fillWindows(sum *analysis.Summary) {
 		w.Ratio *= 0.98
 		sum.Windows.Users = append(sum.Windows.Users, w)
 	}
-	sum.SuccessRange = analysis.Range{Mean: sum.SuccessRatio, Lo: sum.SuccessRatio * 0.9, Hi: min(1, sum.SuccessRatio*1.05)}
+	sum.SuccessRange = number.Range{Mean: sum.SuccessRatio, Lo: sum.SuccessRatio * 0.9, Hi: min(1, sum.SuccessRatio*1.05)}
 	sum.SuccessBy = "batch means"
 	lost := 1 - sum.SuccessRatio
 	sum.Downtime = analysis.MS(lost * sum.Facts.Duration.Seconds() * 1000)
 	sum.DowntimeYear = analysis.MS(lost * 365 * 24 * 3600 * 1000)
-	sum.Steady = analysis.Steady{To: sum.Downtime, Cut: -1500, Bins: 700, BinMS: 10, Rate: analysis.Range{Mean: sum.Facts.Rate, Lo: sum.Facts.Rate * 0.99, Hi: sum.Facts.Rate * 1.01}}
+	sum.Steady = analysis.Steady{To: sum.Downtime, Cut: -1500, Bins: 700, BinMS: 10, Rate: number.Range{Mean: sum.Facts.Rate, Lo: sum.Facts.Rate * 0.99, Hi: sum.Facts.Rate * 1.01}}
 	sum.Steady.Response = analysis.Quantiles{N: sum.Response.N / 4, P50: sum.Response.P50, P95: 1.5 * sum.Response.P50, P99: 2 * sum.Response.P50}
 	p50, p99 := float64(sum.Steady.Response.P50), float64(sum.Steady.Response.P99)
-	sum.Steady.P50 = analysis.Range{Mean: p50, Lo: 0.98 * p50, Hi: 1.02 * p50}
-	sum.Steady.P99 = analysis.Range{Mean: p99, Lo: 0.9 * p99, Hi: 1.1 * p99}
+	sum.Steady.P50 = number.Range{Mean: p50, Lo: 0.98 * p50, Hi: 1.02 * p50}
+	sum.Steady.P99 = number.Range{Mean: p99, Lo: 0.9 * p99, Hi: 1.1 * p99}
 	if len(sum.Episodes) > 0 {
 		sum.Steady.To = sum.Episodes[0].Start
 	}
@@ -40,8 +42,8 @@ func fillWindows(sum *analysis.Summary) {
 	fillAlerts(sum)
 }
 
-func worstWindow(timeline []analysis.Bin, bins int) analysis.Worst {
-	out := analysis.Worst{Length: analysis.MS(float64(bins) * binMS), Ratio: math.Inf(1)}
+func worstWindow(timeline []analysis.Bin, bins int) availability.Worst {
+	out := availability.Worst{Length: analysis.MS(float64(bins) * binMS), Ratio: math.Inf(1)}
 	for i := 0; i+bins <= len(timeline); i++ {
 		good, due := 0.0, 0.0
 		for _, b := range timeline[i : i+bins] {
@@ -57,28 +59,28 @@ func worstWindow(timeline []analysis.Bin, bins int) analysis.Worst {
 // fillShares divides the requests between reads and writes, and among the nodes. The first node has the
 // lowest success ratio during each fault.
 func fillShares(sum *analysis.Summary) {
-	var table []analysis.Worst
+	var table []availability.Worst
 	for _, w := range sum.Windows.Ops {
 		if w.Length == 100 || w.Length == 1000 || w.Length == 10_000 || w.Length == analysis.MS(sum.Facts.Duration.Seconds()*1000) {
 			table = append(table, w)
 		}
 	}
-	add := func(s analysis.Share, parts uint64) {
+	add := func(s availability.Share, parts uint64) {
 		if s.Due = sum.Counts.Due / parts; s.Due > 0 {
 			s.Good = uint64(s.Ratio * float64(s.Due))
 			sum.Shares = append(sum.Shares, s)
 		}
 	}
 	for i, kind := range []string{"read", "write"} {
-		add(analysis.Share{Kind: kind, Ratio: sum.SuccessRatio * (1 - 0.01*float64(i)), Worst: table}, 2)
+		add(availability.Share{Kind: kind, Ratio: sum.SuccessRatio * (1 - 0.01*float64(i)), Worst: table}, 2)
 	}
 	for _, node := range sum.Facts.Nodes {
-		add(analysis.Share{Node: node, Ratio: sum.SuccessRatio, Worst: table}, 3)
+		add(availability.Share{Node: node, Ratio: sum.SuccessRatio, Worst: table}, 3)
 	}
 	for i, e := range sum.Episodes {
 		for j, node := range sum.Facts.Nodes {
 			if e.NA == "" {
-				add(analysis.Share{Node: node, Phase: fmt.Sprintf("during %d %s", i+1, e.Fault), Ratio: min(1, 0.1+0.4*float64(j))}, 15)
+				add(availability.Share{Node: node, Phase: fmt.Sprintf("during %d %s", i+1, e.Fault), Ratio: min(1, 0.1+0.4*float64(j))}, 15)
 			}
 		}
 	}
@@ -108,11 +110,11 @@ func fillAlerts(sum *analysis.Summary) {
 			severity   string
 			rate, part float64
 		}{{"page", 14.4, 72}, {"page", 6, 12}, {"ticket", 1, 1}} {
-			a := analysis.Alert{Target: target, Severity: rule.severity, Rate: rule.rate, Long: analysis.MS(length / rule.part), Short: analysis.MS(length / rule.part / 12)}
+			a := availability.Alert{Target: target, Severity: rule.severity, Rate: rule.rate, Long: analysis.MS(length / rule.part), Short: analysis.MS(length / rule.part / 12)}
 			after := a.Long * analysis.MS(rule.rate*(1-target))
 			for i, e := range sum.Episodes {
 				if gap := e.Inject.Gap.Length; gap > after {
-					a.Fired = append(a.Fired, analysis.Firing{From: e.Start + after, To: e.Start + gap + a.Short, Fault: i + 1, After: after})
+					a.Fired = append(a.Fired, availability.Firing{From: e.Start + after, To: e.Start + gap + a.Short, Fault: i + 1, After: after})
 				}
 			}
 			sum.Alerts = append(sum.Alerts, a)

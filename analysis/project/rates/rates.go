@@ -14,7 +14,7 @@
 //	  source: where the rate comes from
 //	  assumption: what is assumed beyond the source
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package rates
 
 import (

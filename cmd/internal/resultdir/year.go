@@ -22,7 +22,7 @@ func projectYears(dir string, all []analysis.Summary) ([]*project.Projection, er
 		}
 		// One simulated year is enough, because the mean downtime does not depend on the simulation.
 		p, err := project.Project(s, table, project.Options{SLO: 0.9999, Years: 1, Seed: 1})
-		if err == nil && p.NoError == "" { // omit systems that lack the data; nines project explains why
+		if err == nil { // omit systems that lack the data; nines project explains why
 			out = append(out, p)
 		}
 	}

@@ -3,7 +3,7 @@
 // and sets. Tags, metadata and comments are skipped, so a tagged value is read as the plain value. It
 // also reads JSON, whose objects become maps with string keys.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package edn
 
 // Kind is the type of a value.

@@ -1,6 +1,6 @@
 // Package etcdclient accesses etcd through its official client library.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package etcdclient
 
 import (

@@ -1,7 +1,7 @@
 // Package natsclient accesses NATS through its official client library. The keys are in a JetStream
 // key-value bucket with a replica on each node, and messages are in such a stream.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package natsclient
 
 import (

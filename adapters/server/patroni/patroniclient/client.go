@@ -1,7 +1,7 @@
 // Package patroniclient accesses PostgreSQL with Patroni through pgx, both as an application would and
 // for probes.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package patroniclient
 
 import (

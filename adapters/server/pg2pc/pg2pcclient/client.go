@@ -1,7 +1,7 @@
 // Package pg2pcclient implements a two-phase commit coordinator for PostgreSQL, which runs as a process
 // on each node, and the client for these coordinators.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package pg2pcclient
 
 import (

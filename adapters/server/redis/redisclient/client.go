@@ -4,7 +4,7 @@
 // its requests over that node's links. When the master is isolated, there are therefore clients on both
 // sides of the partition.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package redisclient
 
 import (

@@ -28,10 +28,6 @@ type There struct {
 	redis.Config
 	// ReadOnly lets replicas serve reads while no node has been the master, as behind a reader endpoint.
 	ReadOnly bool
-	// Sharded has no effect.
-	//
-	// Deprecated: A Redis Cluster is always accepted.
-	Sharded bool
 	// Timeout raises the request timeout to this value, if it is longer than the default of 10 s.
 	Timeout time.Duration
 	// Started is true for a cluster that nines has started. Its writes do not ask for the server's role first.

@@ -1,7 +1,7 @@
 // Package zookeeperclient accesses ZooKeeper through the most widely used Go client library. Each key is
 // a znode.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+// This package is an implementation detail of nines.
 package zookeeperclient
 
 import (
