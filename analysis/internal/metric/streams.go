@@ -22,6 +22,7 @@ const (
 	WriteProbesInSLO
 	RoutedRequests // the workload, if it reaches the service through a route
 	WatchedWrites  // the acknowledged writes, until every watcher has them or an error
+	AnyKind        // down while reads, writes or new connections are
 )
 
 // A Statistic is what a metric says about the outages of its stream.
@@ -48,6 +49,8 @@ func (st Stream) In(s *analysis.Summary) *analysis.Outages {
 		return &s.SLO
 	case WriteProbesInSLO:
 		return writeSLOOutages(s)
+	case AnyKind:
+		return outagesOfAnyKind(s)
 	case RoutedRequests:
 		if s.Application != nil {
 			return s.Application
@@ -63,7 +66,7 @@ func (st Stream) In(s *analysis.Summary) *analysis.Outages {
 // BothKinds returns the stream with the same rule that has reads and writes.
 func (st Stream) BothKinds() Stream {
 	switch st {
-	case ReadProbes, WriteProbes:
+	case ReadProbes, WriteProbes, AnyKind:
 		return AllProbes
 	case WriteProbesInSLO:
 		return AllProbesInSLO
@@ -77,7 +80,7 @@ func (st Stream) includesFullOutages(s *analysis.Summary) bool {
 	return st != ReadProbes || !trialkind.Of(&s.Facts).ElectsHolder()
 }
 
-// HasOneKind reports whether the stream has only reads or only writes.
+// HasOneKind reports whether the failure of only reads, or of only writes, can be an outage of the stream.
 func (st Stream) HasOneKind() bool { return st != st.BothKinds() }
 
 func (st Stream) needs() Need {
