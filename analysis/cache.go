@@ -3,7 +3,6 @@ package analysis
 import (
 	"crypto/sha256"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 
@@ -47,13 +46,7 @@ func Known(dir, by string) (s Summary, ok bool) {
 
 // save writes the files that derive from the given records.
 func save(dir string, s *Summary, latency []byte, records []results.File) error {
-	write := func(name string, data []byte) error {
-		return results.WriteFile(filepath.Join(dir, name), func(w io.Writer) error {
-			_, err := w.Write(data)
-			return err
-		})
-	}
-	if err := write(results.LatencyFile, latency); err != nil {
+	if err := results.WriteBytes(filepath.Join(dir, results.LatencyFile), latency); err != nil {
 		return err
 	}
 	if err := results.WriteJSON(filepath.Join(dir, results.TrialSummaryFile), s); err != nil {

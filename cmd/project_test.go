@@ -106,13 +106,12 @@ func TestProjectRun(t *testing.T) {
 		t.Errorf("a run and its copy are projected:\n%s", out)
 	}
 	messages.Check(t, "a copy of the run", golden.Words(errs))
-	// A published run has no trial directories, but still has its episodes.
+	// Without its trials, a run has no evidence, whatever its derived files say.
 	if err := os.RemoveAll(filepath.Join(same, results.TrialsDir)); err != nil {
 		t.Fatal(err)
 	}
-	out, errs, code = nines(t, "project", same, "--years", "100", "--json")
-	if err := json.Unmarshal([]byte(out), &got); code != exit.OK || err != nil || len(got) != 1 || got[0].Episodes != 4 || got[0].Classes[0].Bound != project.RepairBound {
-		t.Errorf("published: exit code %d, %v, %s%s", code, err, errs, out)
+	if out, errs = exitsWith(t, exit.Usage, "project", same); out != "" || !strings.Contains(errs, "its directory is missing") {
+		t.Errorf("a run without its trials: %s%s", errs, out)
 	}
 }
 

@@ -40,21 +40,10 @@ func TestReportAgain(t *testing.T) {
 	messages.Check(t, "against itself", golden.Words(out))
 
 	other := filepath.Join(t.TempDir(), "other-run")
-	if err := os.Mkdir(other, 0o755); err != nil {
+	if err := os.CopyFS(other, os.DirFS(dir)); err != nil {
 		t.Fatal(err)
 	}
-	manifest, err := os.ReadFile(filepath.Join(dir, results.ManifestFile))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(other, results.ManifestFile), manifest, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	wantUsageError(t, messages, "report", dir, "--against", other) // it has no episodes.json
-	set.Groups[0].Virtual = false
-	if err := set.Write(filepath.Join(other, results.EpisodesFile)); err != nil {
-		t.Fatal(err)
-	}
+	editFacts(t, resultdir.TrialPath(other, "single-1"), func(f *results.Facts) { f.Virtual = false })
 	out, _ = exitsWith(t, exit.OK, "report", dir, "--against", other)
 	if !strings.Contains(out, "0 (") {
 		t.Errorf("against a measured run: want no difference:\n%s", out)
@@ -65,6 +54,10 @@ func TestReportAgain(t *testing.T) {
 			t.Errorf("%s lacks the comparison with the other run", file)
 		}
 	}
+	if err := os.RemoveAll(filepath.Join(other, results.TrialsDir)); err != nil {
+		t.Fatal(err)
+	}
+	wantUsageError(t, messages, "report", dir, "--against", other) // its episodes.json does not stand in for them
 
 	for _, from := range []string{"summaries", "records"} {
 		if from == "records" {

@@ -41,6 +41,14 @@ func WriteFile(path string, write func(io.Writer) error) error {
 	return f.commit()
 }
 
+// WriteBytes is [WriteFile] for data that is in memory.
+func WriteBytes(path string, data []byte) error {
+	return WriteFile(path, func(w io.Writer) error {
+		_, err := w.Write(data)
+		return err
+	})
+}
+
 // writeError names a file once, and not by its temporary name.
 func writeError(path string, err error) error {
 	if failed, ok := errors.AsType[*os.PathError](err); ok && failed.Op == "write" {

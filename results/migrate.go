@@ -46,7 +46,7 @@ func (f *Facts) inferFromNames() {
 	// The configuration of an existing cluster is unknown. A system file may have any name, and cites no source.
 	fromFile := g.Survives != "" && g.Source == ""
 	if !g.Design.Quorum.Declared() && !g.Design.PrimaryAlone && !fromFile && f.Host != Endpoints {
-		g.Design.Quorum = UndeclaredQuorum(f.Adapter, f.Settings)
+		g.Design.Quorum = undeclaredQuorum(f.Adapter, f.Settings)
 	}
 	for _, v := range f.Variant {
 		number, ofKnee := strings.CutSuffix(v.Value, "% of knee")
@@ -56,8 +56,8 @@ func (f *Facts) inferFromNames() {
 	}
 }
 
-// UndeclaredQuorum returns the quorum of a built-in system of the releases that recorded none.
-func UndeclaredQuorum(adapter string, settings map[string]string) quorum.Rule {
+// undeclaredQuorum returns the quorum of a built-in system of the releases that recorded none.
+func undeclaredQuorum(adapter string, settings map[string]string) quorum.Rule {
 	switch adapter {
 	case "paxos", "paxos-classic":
 		flexible, _ := quorum.Parse(settings["quorums"]) // it is empty for majorities

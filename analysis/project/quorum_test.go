@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/analysis/episodes"
 	"nines/analysis/internal/flaws"
 	"nines/bench"
 	"nines/internal/base/quorum"
@@ -38,9 +37,8 @@ func (j injection) stopping(target string, nodes ...string) analysis.Summary {
 	return s
 }
 
-// withAndWithoutTrials returns the system of some trials, and the same from their episodes.json.
-func withAndWithoutTrials(trials ...analysis.Summary) []System {
-	return slices.Concat(Collect([]Run{{Summaries: trials}}, SLOOutage), Published("run", episodes.Of(trials), SLOOutage))
+func systemsOf(trials ...analysis.Summary) []System {
+	return Collect([]Run{{Summaries: trials}}, SLOOutage)
 }
 
 func zoneFailure(repair Repair) Entry {
@@ -117,7 +115,7 @@ func TestLostQuorumLastsUntilRepair(t *testing.T) {
 		length := 1 + 100*rng.Float64()
 		repair := []Repair{Constant(4 * 3600), Exponential(4 * 3600)}[rng.IntN(2)]
 		one := injection{fault: "zone", length: length, reads: length, writes: length}.stopping("{n1, n2}", "n1", "n2")
-		for _, s := range withAndWithoutTrials(slices.Repeat([]analysis.Summary{one}, 1+rng.IntN(8))...) {
+		for _, s := range systemsOf(slices.Repeat([]analysis.Summary{one}, 1+rng.IntN(8))...) {
 			p := year(t, s, zoneFailure(repair))
 			for _, bound := range []Figure{p.From, p.Expected.Lo, p.Expected.Value, p.Expected.Hi, p.To} {
 				near(t, "downtime", bound, 2*3600, 1e-3)
@@ -192,7 +190,7 @@ func TestEquivalentSpellingsProjectAlike(t *testing.T) {
 			add(10*outage, leader, "n1", "host-down(T)", "kill(T)")
 			add(outage, follower, "n2", "slow-sync(T, 5ms)", "crash(T)")
 		}
-		for _, s := range withAndWithoutTrials(trials...) {
+		for _, s := range systemsOf(trials...) {
 			out = append(out, year(t, s, crash).Expected)
 		}
 		return out
@@ -216,7 +214,7 @@ func TestFlawExcludesOnlyWhatItAffects(t *testing.T) {
 	later.Impacts = []flaws.Impact{{Checks: []string{"flaw"}, Metrics: downtime}}
 	s.Episodes[0].Impacts = []flaws.Impact{{Checks: []string{"flaw"}, Metrics: flaws.LatencyGroups()[0]}}
 	s.Episodes = append(s.Episodes, later)
-	for _, system := range withAndWithoutTrials(s) {
+	for _, system := range systemsOf(s) {
 		if len(system.Episodes) != 1 || len(system.LeftOut) != 1 {
 			t.Errorf("used %+v, and left out %q", system.Episodes, system.LeftOut)
 		}
@@ -233,7 +231,7 @@ func TestDecoratedFaultsProjectAlike(t *testing.T) {
 		project := func(target, fault, picked string) (out []Expectation) {
 			s := injection{fault: fault, length: 60, reads: outage, writes: outage}.stopping(target, "n1")
 			s.Episodes[0].Effect.Picked = picked
-			for _, system := range withAndWithoutTrials(s, s, s) {
+			for _, system := range systemsOf(s, s, s) {
 				out = append(out, year(t, system, entry).Expected)
 			}
 			return out

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/analysis/episodes"
 	"nines/internal/measurement/shard"
 )
 
@@ -37,7 +36,7 @@ func TestShards(t *testing.T) {
 		shard.Record(&s.Facts, &shard.Map{Shards: shard.Consecutive(s.Facts.Nodes[:c.shards*c.size], c.size)})
 		s.Facts.Guarantees.Design.PrimaryAlone = c.primaryAlone
 		trials := []analysis.Summary{s}
-		for _, system := range slices.Concat(Collect([]Run{{Summaries: trials}}, SLOOutage), Published("run", episodes.Of(trials), SLOOutage)) {
+		for _, system := range Collect([]Run{{Summaries: trials}}, SLOOutage) {
 			p := year(t, system, crash)
 			near(t, name+": failovers", p.Expected.Single.Value, float64(2*c.shards), 1e-3)
 			near(t, name+": overlap", p.Expected.Overlap, c.overlap*Year, 1e-2)

@@ -29,7 +29,7 @@ func TestContradictedQuorumIsNamedAndFollowed(t *testing.T) {
 		t.Fatal(err)
 	}
 	imported := func(nodes int) []System { return []System{{Nodes: nodes, Quorum: true, Episodes: rows}} }
-	run := withAndWithoutTrials(slices.Repeat([]analysis.Summary{
+	run := systemsOf(slices.Repeat([]analysis.Summary{
 		injection{fault: "crash(leader)", length: 120, reads: 11, writes: 11}.stopping("leader", "n1"),
 		injection{fault: "crash(follower)", length: 120}.stopping("follower", "n2"),
 	}, 4)...)
@@ -75,7 +75,7 @@ func TestUnreplicatedShardsHaveNoOverlap(t *testing.T) {
 	trial := injection{fault: "crash(leader)", length: 120, reads: 120, writes: 120}.stopping("leader", "n1")
 	trial.Facts.Guarantees.Partitioned = true
 	trial.Episodes[0].Effect = faulteffect.Of(&trial.Facts, &bench.Interval{Down: []string{"n1"}})
-	for _, s := range withAndWithoutTrials(trial) {
+	for _, s := range systemsOf(trial) {
 		if p := year(t, s, nodeCrash()); p.Expected.Overlap != 0 || len(contradictions(p)) > 0 {
 			t.Errorf("%+v, with the warnings %q", p.Expected, p.Warnings)
 		}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/analysis/episodes"
 	"nines/internal/test/golden"
 )
 
@@ -96,16 +95,4 @@ func TestLossesOfExcludedTrialsCount(t *testing.T) {
 	s.Episodes[0].Gone = &Gone{}
 	s.excluded = []Episode{{Fault: "kill(leader)", Gone: &Gone{Seconds: 4}}, {Fault: "kill(leader)", Gone: &Gone{}}}
 	near(t, "lost", year(t, s, sixKills()).Lost.Expected, 6*4/2, 1e-9)
-}
-
-func TestPublishedUnrecoveredTrialCounts(t *testing.T) {
-	o := episodes.Observation{Valid: true, Verdict: analysis.VerdictUnknown, Bit: true,
-		OutSLO: episodes.Bound{Value: 70_000, Censored: true}}
-	invalid := o
-	invalid.Valid = false
-	g := episodes.Group{Observations: []episodes.Observation{o, invalid}}
-	s := Published("run", episodes.Set{Groups: []episodes.Group{g}}, SLOOutage)[0]
-	if len(s.Episodes) != 1 || !s.Episodes[0].Censored || len(s.excluded) != 1 {
-		t.Errorf("%+v", s)
-	}
 }

@@ -25,7 +25,7 @@ func writeMarkdown(path string, m *render.Markdown) error {
 	if err != nil {
 		return err
 	}
-	return write(path, data)
+	return results.WriteBytes(path, data)
 }
 
 // EndingComparison prints the summary of a comparison.
@@ -204,5 +204,5 @@ func WriteProjection(dir string, ps []*project.Projection) (string, error) {
 		return "", fmt.Errorf("make the page of the projection: %w", err)
 	}
 	path := filepath.Join(dir, ProjectionFile)
-	return path, write(path, page)
+	return path, results.WriteBytes(path, page)
 }

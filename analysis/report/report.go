@@ -136,7 +136,7 @@ func Write(dir string, m results.Manifest, summaries []analysis.Summary, b Besid
 	if err == nil {
 		set := episodes.Of(summaries)
 		set.Incomplete = m.Incomplete()
-		err = errors.Join(write(filepath.Join(dir, results.TablesFile), tables), set.Write(filepath.Join(dir, results.EpisodesFile)))
+		err = errors.Join(results.WriteBytes(filepath.Join(dir, results.TablesFile), tables), set.Write(filepath.Join(dir, results.EpisodesFile)))
 	}
 	if !b.NoChartFiles {
 		err = errors.Join(err, writeCharts(filepath.Join(dir, results.ChartsDir), r))
@@ -147,7 +147,7 @@ func Write(dir string, m results.Manifest, summaries []analysis.Summary, b Besid
 	if err != nil {
 		return err
 	}
-	return write(filepath.Join(dir, results.ReportFile), html)
+	return results.WriteBytes(filepath.Join(dir, results.ReportFile), html)
 }
 
 // readThresholds reads the recorded outcomes of a run's thresholds, if it had any. If the run has gaps, the evidence for
@@ -170,14 +170,7 @@ func writeCharts(dir string, r *section.Report) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("create the directory for charts: %w", err)
 	}
-	return plot.WriteAll(chartFiles(r), func(name string, data []byte) error { return write(filepath.Join(dir, name), data) })
-}
-
-func write(path string, data []byte) error {
-	return results.WriteFile(path, func(w io.Writer) error {
-		_, err := w.Write(data)
-		return err
-	})
+	return plot.WriteAll(chartFiles(r), func(name string, data []byte) error { return results.WriteBytes(filepath.Join(dir, name), data) })
 }
 
 // A Live is the page of a run in progress: the results so far, the latest trials, and the running

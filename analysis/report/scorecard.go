@@ -49,8 +49,8 @@ func Scorecard(w io.Writer, dir string, c *scorecard.Card, v View) error {
 		results.WriteJSON(filepath.Join(dir, scorecard.File), c),
 		writeScorecardCSV(dir, c, scores),
 		writeMarkdown(filepath.Join(dir, scorecard.TablesFile), render.ScorecardMarkdown(s, command)),
-		write(filepath.Join(dir, scorecard.PageFile), page),
-		plot.WriteAll(charts, func(name string, data []byte) error { return write(filepath.Join(chartsDir, name), data) }),
+		results.WriteBytes(filepath.Join(dir, scorecard.PageFile), page),
+		plot.WriteAll(charts, func(name string, data []byte) error { return results.WriteBytes(filepath.Join(chartsDir, name), data) }),
 	)
 	if err != nil {
 		return err

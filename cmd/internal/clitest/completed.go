@@ -27,9 +27,6 @@ func WantCompleted(t testing.TB, dir string, code int, output string, allowed ..
 	}
 	invalid := false
 	for _, e := range run.Manifest().Trials {
-		if e.State == results.Planned { // the run was stopped before it
-			continue
-		}
 		var s analysis.Summary
 		if err := results.ReadTrialSummary(filepath.Join(dir, results.TrialsDir, e.Trial), &s); err != nil {
 			t.Fatalf("trial %s is %s, and has no summary: %v\n%s", e.Trial, e.State, err, output)

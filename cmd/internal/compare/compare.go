@@ -201,10 +201,7 @@ func (c *Request) write(result *compare.Comparison, judged []compare.Judgement, 
 	if err != nil {
 		return fmt.Errorf("make the page of the comparison: %w", err)
 	}
-	return results.WriteFile(c.Out, func(w io.Writer) error {
-		_, err := w.Write(html)
-		return err
-	})
+	return results.WriteBytes(c.Out, html)
 }
 
 func printMarkdown(w io.Writer, result *compare.Comparison, judged []compare.Judgement) error {

@@ -2,7 +2,6 @@
 package project
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,7 +13,6 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/analysis/episodes"
 	"nines/analysis/plot"
 	"nines/analysis/project"
 	"nines/analysis/project/rates"
@@ -171,15 +169,7 @@ func (c *Request) systems(ctx context.Context, notes io.Writer) (all []project.S
 		if err != nil {
 			return nil, "", err
 		}
-		set, err := resultdir.Published(run.Run)
-		if set != nil && err == nil {
-			fmt.Fprintf(notes, "%s has no trial directories, so outages of only reads or only writes are not counted\n", name)
-			if others = append(others, c.published(name, set)...); set.Incomplete != "" {
-				lacks = append(lacks, fmt.Sprintf("in %s, %s", name, set.Incomplete))
-			}
-			continue
-		}
-		if err := cmp.Or(err, run.NeedTrials("project")); err != nil {
+		if err := run.NeedTrials("project"); err != nil {
 			return nil, "", exit.BadInput(err)
 		}
 		m := run.Manifest()
@@ -214,17 +204,6 @@ func refuseDuplicates(names []string) error {
 		seen = append(seen, info)
 	}
 	return nil
-}
-
-// published returns the systems of a run that has no trial directories, such as a reference result.
-func (c *Request) published(dir string, set *episodes.Set) []project.System {
-	out := project.Published(dir, *set, project.Outage(c.Outage))
-	if len(c.Results) > 1 { // published runs are not merged, so prefix each name with its directory
-		for i := range out {
-			out[i].Name = filepath.Base(dir) + ": " + out[i].Name
-		}
-	}
-	return out
 }
 
 // outages reads a CSV file of outages as one system.

@@ -2,7 +2,6 @@ package resultdir
 
 import (
 	"fmt"
-	"io"
 	"regexp"
 	"strconv"
 	"strings"
@@ -17,10 +16,7 @@ func writeKnees(run *results.Run, r saturation.Report) error {
 	if err := results.WriteJSON(run.Path(results.FoundFile), &r); err != nil {
 		return err
 	}
-	return results.WriteFile(run.Path(results.KneeFile), func(w io.Writer) error {
-		_, err := io.WriteString(w, kneeYAML(r))
-		return err
-	})
+	return results.WriteBytes(run.Path(results.KneeFile), []byte(kneeYAML(r)))
 }
 
 // kneeYAML formats the knees as the scenario field load.knee. Caveats and missing knees

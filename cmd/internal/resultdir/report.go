@@ -32,18 +32,14 @@ func ReadEpisodes(ctx context.Context, warnings io.Writer, dir string) (report.O
 	if err != nil {
 		return report.Other{}, err
 	}
-	set, err := Published(run.Run)
-	if set == nil && err == nil {
-		WarnIfIncomplete(warnings, run.Run)
-		set, err = new(episodes.Of(run.Summaries)), run.NeedTrials("compare")
-	}
-	if err != nil {
+	if err := run.NeedTrials("compare"); err != nil {
 		return report.Other{}, exit.BadInput(err)
 	}
+	WarnIfIncomplete(warnings, run.Run)
 	if dir, err = filepath.Abs(dir); err != nil {
 		return report.Other{}, fmt.Errorf("name the other run: %w", err)
 	}
-	return report.Other{Run: filepath.Base(dir), Set: *set}, nil
+	return report.Other{Run: filepath.Base(dir), Set: episodes.Of(run.Summaries)}, nil
 }
 
 // WriteReport writes all files that derive from the summaries, and returns the yearly projections. If

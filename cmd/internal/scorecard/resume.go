@@ -61,11 +61,17 @@ func hasEnded(stepDir string) bool {
 const replacedDir = "replaced"
 
 // setAside makes room for a step that will be run again, unless the scorecard could then lose a violation or a lost
-// write. In virtual time, the same seeds are likely to show it again.
+// write. In virtual time, the same seeds are likely to show it again. What a damaged trial showed is unknown.
 func setAside(ctx context.Context, stepDir string) error {
-	_, trials, err := openStep(ctx, stepDir)
+	run, trials, err := openStep(ctx, stepDir)
 	if err != nil {
 		return err
+	}
+	if run != nil {
+		if m := run.Manifest(); m.Damage() != nil {
+			return exit.BadInput(fmt.Errorf("%s must be run again from its start, but %w, and may have had a failure: "+
+				"restore the files, or move the directory elsewhere", stepDir, m.Damage()))
+		}
 	}
 	trials = slices.DeleteFunc(trials, func(s analysis.Summary) bool { return s.Facts.Virtual })
 	if failures := attempt.Of(trials, false, exit.OfTrials(trials), attempt.Breaches{}).Failures(); failures != "" {

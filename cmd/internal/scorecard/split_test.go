@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"nines/internal/base/redact"
 	"nines/internal/base/slicing"
 	"nines/internal/comparison/scorecard"
+	"nines/results"
 )
 
 func planned(t *testing.T, c Command) ([]systemPlan, []*group) {
@@ -141,5 +143,21 @@ func TestSliceContinuesItsSteps(t *testing.T) {
 	}
 	if !left[0].virtual() || left[1].virtual() {
 		t.Error("only the system that was stuck must go on in real time")
+	}
+}
+
+// The damaged trial may have had a violation, which another attempt would hide.
+func TestStepWithADamagedTrialIsNotReplaced(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), scorecard.SearchStep)
+	lost := results.Entry{Trial: "raft-1", System: "raft", Repeat: 1, State: results.Done}
+	plans, _ := planned(t, Command{Systems: []string{"raft"}})
+	if _, _, err := resultdir.Create(dir, plans[0].Runs[0].Plan.Scenario, results.Manifest{Trials: []results.Entry{lost}}); err != nil {
+		t.Fatal(err)
+	}
+	if err := setAside(t.Context(), dir); err == nil || !strings.Contains(err.Error(), lost.Trial) {
+		t.Errorf("got %v, want an error that names the trial", err)
+	}
+	if !resultdir.IsFile(filepath.Join(dir, results.ManifestFile)) {
+		t.Error("the step was moved")
 	}
 }
