@@ -43,14 +43,8 @@ func All(summaries []analysis.Summary) []Chart {
 	if c, ok := Timeouts(summaries); ok {
 		charts = append(charts, c)
 	}
-	if c, ok := Lost(summaries); ok {
-		charts = append(charts, c)
-	}
 	if len(steps) > 0 {
 		charts = append(charts, Gaps(summaries))
-	}
-	if c, ok := Windows(summaries); ok {
-		charts = append(charts, c)
 	}
 	charts = append(charts, Outages(summaries)...)
 	if c, ok := Load(summaries); ok {
@@ -69,9 +63,6 @@ func All(summaries []analysis.Summary) []Chart {
 	}
 	for _, step := range steps {
 		charts = append(charts, EpisodeStrips(summaries, step))
-		if few {
-			charts = append(charts, Episodes(summaries, step)...)
-		}
 	}
 	used := map[string]int{}
 	for i := range charts {
@@ -87,18 +78,6 @@ func All(summaries []analysis.Summary) []Chart {
 // compared.
 func anyShared(all []analysis.Summary) bool {
 	return slices.ContainsFunc(all, func(s analysis.Summary) bool { return s.Facts.Shared != nil })
-}
-
-// Episodes returns the [EveryEpisode] and [EpisodePanels] charts of a step, if it was injected into some
-// system more than once.
-func Episodes(all []analysis.Summary, step Step) []Chart {
-	var charts []Chart
-	for _, of := range []func([]analysis.Summary, Step) (Chart, bool){EveryEpisode, EpisodePanels} {
-		if c, ok := of(all, step); ok {
-			charts = append(charts, c)
-		}
-	}
-	return charts
 }
 
 // OverTime returns the charts of one system that share a time axis: throughput with node roles, latency,

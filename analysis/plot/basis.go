@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/analysis"
 	"nines/analysis/internal/view"
@@ -82,26 +81,6 @@ func probePeriod(systems []System) string {
 		return "none, because there were no probes"
 	}
 	return "one probe period, " + formatMS(longest)
-}
-
-// episodesEach describes how many times a step was injected into each system.
-func episodesEach(systems []System, step Step) string {
-	var had []string
-	for _, s := range systems {
-		n := 0
-		for _, o := range s.Occurrences(step) {
-			if o.Episode.NA == "" {
-				n++
-			}
-		}
-		if n > 0 {
-			had = append(had, fmt.Sprintf("%d for %s", n, sanitize(s.Name)))
-		}
-	}
-	if len(had) == 0 {
-		return "0 episodes"
-	}
-	return strings.Join(had, ", ") + " (episodes)"
 }
 
 // of completes a chart of some systems: it says which of them ran in virtual time, because a chart may be shared

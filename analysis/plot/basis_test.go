@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"nines/analysis"
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/project"
@@ -56,33 +55,7 @@ func TestBasisCounts(t *testing.T) {
 	for name, values := range map[string][]string{
 		"gaps":                  {"n = 3 ", "10 ms"},
 		"episode-a-kill-leader": {"n = 3 ", "single", "3", "etcdraft", "3", "hashiraft", "10 ms"},
-		"panels-a-kill-leader":  {"n = 3 ", "single", "3", "etcdraft", "3", "hashiraft", "100 ms"},
 	} {
 		wantValues(t, chartNamed(t, threeRepeats(), name).Basis, values...)
-	}
-}
-
-// If there are too many episodes to draw, the panels show a sample that ranges from the shortest outage
-// to the longest.
-func TestPanelsOfManyEpisodes(t *testing.T) {
-	run := manyEpisodes()
-	step := plot.Steps(run)[0]
-	c, ok := plot.EpisodePanels(run, step)
-	if !ok {
-		t.Fatal("there is no chart")
-	}
-	wantValues(t, c.Caption, "8")
-	golden.Open(t).Check(t, "caption", c.Caption)
-	s := svg(t, c, plot.Page)
-	for _, y := range plot.Systems(run) {
-		gaps := plot.GapSpread(y.Occurrences(step), plot.OnInject).Values
-		for _, ms := range []float64{gaps[0], gaps[len(gaps)-1]} {
-			if ms > 0 && !strings.Contains(s, " "+plot.Time(analysis.MS(ms))) {
-				t.Errorf("%s: no panel of the gap of %v ms", y.Name, ms)
-			}
-		}
-	}
-	if _, ok := plot.EpisodePanels(quickstart(), plot.Steps(quickstart())[0]); ok {
-		t.Error("panels of a single episode each")
 	}
 }

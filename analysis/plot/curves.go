@@ -35,7 +35,7 @@ func TimeoutCurves(all []analysis.Summary) (curves []TimeoutCurve) {
 		for _, p := range l.points {
 			point := TimeoutPoint{
 				Election: p.Election, Heartbeat: p.Heartbeat, ElectionMax: p.ElectionMax,
-				Out: spreadOf(p.Downtime).Values, Censored: p.Downtime.Max().Censored, Hours: p.Hours,
+				Out: estimates(p.Downtime), Censored: p.Downtime.Max().Censored, Hours: p.Hours,
 			}
 			if p.Elections.Present() {
 				point.Needless = int(math.Round(p.Elections.Estimate * p.Hours))
@@ -84,7 +84,7 @@ func DoubtCurves(all []analysis.Summary) (curves []DoubtCurve) {
 	for _, l := range doubtLines(all, view.Of(all).DoubtSweeps()) {
 		c := DoubtCurve{System: l.System}
 		for _, p := range l.points {
-			point := DoubtPoint{Down: float64(p.Length), Longest: spreadOf(p.Longest).Values}
+			point := DoubtPoint{Down: float64(p.Length), Longest: estimates(p.Longest)}
 			for _, e := range p.Episodes {
 				point.Locks = append(point.Locks, float64(e.Orphaned.Locks))
 				point.Waited = append(point.Waited, float64(e.InDoubt.Locks-e.Orphaned.Locks))
@@ -95,4 +95,11 @@ func DoubtCurves(all []analysis.Summary) (curves []DoubtCurve) {
 		curves = append(curves, c)
 	}
 	return curves
+}
+
+func estimates(v view.Value) (all []float64) {
+	for _, s := range v.Samples {
+		all = append(all, s.Estimate)
+	}
+	return all
 }

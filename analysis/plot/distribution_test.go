@@ -85,27 +85,6 @@ func TestOutagesOfManySystems(t *testing.T) {
 	golden.Open(t).Check(t, "second title", charts[1].Title)
 }
 
-func TestEveryEpisode(t *testing.T) {
-	messages := golden.Open(t)
-	for _, c := range []struct {
-		name string
-		all  []analysis.Summary
-		want int
-	}{{"campaign", manyEpisodes(), 2}, {"repeats", threeRepeats(), 2}, {"one of each", quickstart(), 0}} {
-		n := 0
-		for _, step := range plot.Steps(c.all) {
-			if chart, ok := plot.EveryEpisode(c.all, step); ok {
-				n++
-				wantValues(t, chart.Basis, "10 ms")
-				messages.Check(t, c.name+" "+chart.Name, chart.Basis)
-			}
-		}
-		if n != c.want {
-			t.Errorf("%s: %d charts, want %d", c.name, n, c.want)
-		}
-	}
-}
-
 func TestClasses(t *testing.T) {
 	all := manyEpisodes()
 	all[0].Episodes[2].For = 1000

@@ -5,7 +5,6 @@ import (
 	"math"
 	"strings"
 
-	"golang.org/x/image/font"
 	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -34,7 +33,7 @@ func Downtime(ps []*project.Projection) Chart {
 				{"worst case", func(c draw.Canvas) { worstCaseMark(c, c.Center()) }}}
 		},
 		axes:   axisNames{x: "nines of availability, and downtime per year"},
-		height: func(f Format) vg.Length { return f.length(downtimeRow(f))*vg.Length(len(ps)) + f.length(2.6) },
+		height: func(f Format) vg.Length { return rowsHeight(yearRows(ps, f), f) },
 		body:   func(dc draw.Canvas, f Format) { drawDowntime(dc, f, ps) },
 	}
 }
@@ -64,39 +63,29 @@ func downtimeResolution(ps []*project.Projection) string {
 	return "one probe period, " + formatMS(1000*longest)
 }
 
-func downtimeRow(f Format) float64 {
+func yearRows(ps []*project.Projection, f Format) (rows []namedRow) {
+	lines := 3.0
 	if f.Narrow {
-		return 4.6
+		lines = 3.4
 	}
-	return 3
+	for _, p := range ps {
+		rows = append(rows, namedRow{p.System, lines, func(c draw.Canvas, x func(float64) vg.Length) { drawYear(c, f, p, x) }})
+	}
+	return rows
 }
 
 func drawDowntime(dc draw.Canvas, f Format, ps []*project.Projection) {
-	names, words := textStyle(ink, f.Text, font.WeightNormal), textStyle(muted, f.Text*0.95, font.WeightNormal)
-	left, room := vg.Length(0), vg.Length(0)
+	room := f.length(1)
 	for _, p := range ps {
-		left = max(left, names.Width(sanitize(p.System))+f.length(0.8))
-		room = max(room, words.Width(yearText(p))+f.length(1.4))
-	}
-	left = min(left, f.Width/4)
-	if f.Narrow {
-		left, room = f.length(0.6), f.length(1)
+		if !f.Narrow {
+			room = max(room, valueStyle(f).Width(yearText(p))+f.length(1.4))
+		}
 	}
 	ax := newPlot(f)
 	ax.X.Min, ax.X.Max = yearAxis(ps)
 	ax.X.Scale = gonum.LogScale{}
 	ax.X.Tick.Marker = ninesTicks(f)
-	row := f.length(downtimeRow(f))
-	ax.Y.Min, ax.Y.Max = 0, float64(row)*float64(len(ps))
-	ax.HideY()
-	ax.Add(gridLines(ticksOf(ax.X), nil), plotter(func(c draw.Canvas, x, y func(float64) vg.Length) {
-		top := c.Max.Y
-		for _, p := range ps {
-			drawYear(c, f, p, left, top, func(v float64) vg.Length { return x(min(ax.X.Max, max(ax.X.Min, v))) })
-			top -= row
-		}
-	}))
-	ax.Draw(draw.Crop(dc, left, -room, 0, 0))
+	drawRows(dc, f, ax, yearRows(ps, f), room)
 }
 
 // yearAxis returns an axis range, in seconds per year, that covers all projections and ends at whole
@@ -149,19 +138,16 @@ func yearTime(f project.Figure) string {
 	return strings.TrimSpace(number + " " + unit)
 }
 
-// drawYear draws one system's name, expected downtime and worst case. In the narrow format,
-// the name is above the bar.
-func drawYear(c draw.Canvas, f Format, p *project.Projection, left, top vg.Length, x func(float64) vg.Length) {
-	style := textStyle(ink, f.Text, font.WeightNormal)
-	middle := top - f.length(1.4)
+// drawYear draws one system's expected downtime and worst case. In the narrow format, the text is above the bar.
+func drawYear(c draw.Canvas, f Format, p *project.Projection, position func(float64) vg.Length) {
+	const instant = 1e-9 // a logarithmic axis has no 0
+	x := func(seconds float64) vg.Length { return clampX(c, position(min(max(seconds, instant), project.Year))) }
+	middle := c.Center().Y
+	label := vg.Point{X: c.Max.X + f.length(0.6), Y: middle - f.length(0.33)}
 	if f.Narrow {
-		drawWithin(c, style, vg.Point{X: c.Min.X, Y: top - f.length(1)}, sanitize(p.System), f.Width-f.length(1.5))
-		drawText(c, textStyle(muted, f.Text*0.95, font.WeightNormal), vg.Point{X: c.Min.X, Y: top - f.length(2.2)}, yearText(p))
-		middle = top - f.length(3.4)
-	} else {
-		drawWithin(c, style, vg.Point{X: c.Min.X - left, Y: middle - f.length(0.35)}, sanitize(p.System), left-f.length(0.6))
-		drawText(c, textStyle(muted, f.Text*0.95, font.WeightNormal), vg.Point{X: c.Max.X + f.length(0.6), Y: middle - f.length(0.33)}, yearText(p))
+		middle, label = c.Max.Y-f.length(2.2), vg.Point{X: c.Min.X, Y: c.Max.Y - f.length(1)}
 	}
+	drawText(c, valueStyle(f), label, yearText(p))
 	half := f.length(0.6)
 	hi := float64(p.Expected.Hi)
 	if p.Expected.AtLeast {

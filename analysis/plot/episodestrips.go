@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"golang.org/x/image/font"
-	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 )
 
@@ -28,7 +28,7 @@ func EpisodeStrips(all []analysis.Summary, step Step) Chart {
 		Title: fmt.Sprintf("Fault %s, %s: each system", step.Letter, sanitize(step.Name())),
 		Caption: "Time is in seconds from the injection, and is shaded until healing began. The area is the requests within the SLO, by scheduled send time. " +
 			"Bars mark where no request succeeded, on " + e.whole + " and on each node." + e.note,
-		Basis:  basis(episodesEach(Systems(all), step), noInterval+": one episode per system is shown", probePeriod(Systems(all))+" for the bars, and one time bucket for the area"),
+		Basis:  basis(e.episodeCounts(), noInterval+": one episode per system is shown", probePeriod(Systems(all))+" for the bars, and one time bucket for the area"),
 		Alt:    e.alt(),
 		keys:   func(Format) []legendEntry { return e.keys() },
 		axes:   axisNames{x: "time since the injection"},
@@ -45,13 +45,12 @@ type strips struct {
 	whole    string // what the lanes above those of the nodes stand for
 }
 
-// A panel shows one episode of one system.
+// A panel shows the typical episode of one system. It has none if na is set.
 type panel struct {
-	system     System
-	na         string
-	occurrence *Occurrence
-	bins       []view.TimePoint // times are relative to the injection
-	lanes      []outageLane
+	injectedSystem
+	shown metric.Episode
+	bins  []view.TimePoint // times are relative to the injection
+	lanes []outageLane
 }
 
 type outageLane struct {
@@ -62,26 +61,18 @@ type outageLane struct {
 
 func newStrips(all []analysis.Summary, step Step) strips {
 	e := strips{from: -1, to: 3, whole: "the whole cluster"}
-	for _, s := range Systems(all) {
-		if s.Elsewhere(step) {
-			continue
-		}
-		s, occ := s.under(step)
-		p := panel{system: s}
-		if p.occurrence = TypicalOccurrence(occ); p.occurrence == nil {
-			p.na = "n/a"
-			if len(occ) > 0 {
-				p.na += ": " + sanitize(occ[0].Episode.NA)
-			}
-		} else {
-			p.fill()
-			if len(p.occurrence.Trial.ByShard) > 0 {
+	for _, s := range injectedSystems(Systems(all), step) {
+		p := panel{injectedSystem: s}
+		if s.na == "" {
+			p.shown = view.TypicalEpisode(s.episodes)
+			p.addLanes()
+			if len(p.shown.Trial.ByShard) > 0 {
 				e.whole = "the cluster or each shard,"
 			}
 			e.to = max(e.to, p.viewEnd())
-			if len(occ) > 1 {
-				e.note = " If a system has several episodes, the one with the median outage is shown."
-			}
+		}
+		if len(s.episodes) > 1 {
+			e.note = " If a system has several episodes, the one with the median outage is shown."
 		}
 		e.panels = append(e.panels, p)
 	}
@@ -96,9 +87,23 @@ func newStrips(all []analysis.Summary, step Step) strips {
 	return e
 }
 
+// episodeCounts describes how many times the step was injected into each system.
+func (e strips) episodeCounts() string {
+	var had []string
+	for _, p := range e.panels {
+		if p.na == "" {
+			had = append(had, fmt.Sprintf("%d for %s", len(p.episodes), sanitize(p.Name)))
+		}
+	}
+	if len(had) == 0 {
+		return "0 episodes"
+	}
+	return strings.Join(had, ", ") + " (episodes)"
+}
+
 // addBins adds the timeline of a period, in seconds since the fault. That of a whole day would take 80 MB.
 func (p *panel) addBins(from, to float64) {
-	t, start := p.occurrence.Trial, float64(p.occurrence.Episode.Start)/1000
+	t, start := p.shown.Trial, float64(p.shown.Start)/1000
 	width := float64(t.BinMS) / 1000
 	for i, b := range t.Timeline {
 		if at := (float64(i)+0.5)*width - start; from <= at && at <= to {
@@ -107,9 +112,9 @@ func (p *panel) addBins(from, to float64) {
 	}
 }
 
-func (p *panel) fill() {
-	t := p.occurrence.Trial
-	p.lanes = shardLanes(t, p.occurrence.Episode)
+func (p *panel) addLanes() {
+	t := p.shown.Trial
+	p.lanes = shardLanes(t, p.shown.Episode)
 	if t.Gaps.Measured && p.lanes == nil {
 		p.lanes = append(p.lanes, outageLane{"cluster", true, t.Gaps.List})
 	}
@@ -144,7 +149,7 @@ func shardLanes(t *analysis.Summary, e *analysis.Episode) (lanes []outageLane) {
 // recovery and the episode's last outage are all over. The wait for those is capped at four times the
 // fault's length (at least 4 s), and the result at the end of the trial.
 func (p *panel) viewEnd() float64 {
-	e := p.occurrence.Episode
+	e := p.shown.Episode
 	end := float64(e.End)
 	windows := []downtime.Window{e.Inject, e.Heal}
 	for _, n := range e.ByNode {
@@ -160,7 +165,7 @@ func (p *panel) viewEnd() float64 {
 	}
 	fault := float64(e.End - e.Start)
 	end = min(end, float64(e.Start)+4*max(fault, 1000)) + 1500
-	last := seconds(p.occurrence.Trial) * 1000
+	last := seconds(p.shown.Trial) * 1000
 	return (min(end, last) - float64(e.Start)) / 1000
 }
 
@@ -181,7 +186,7 @@ func headRows(f Format) float64 {
 }
 
 func (p *panel) rows(f Format) float64 {
-	if p.occurrence == nil {
+	if p.na != "" {
 		return headRows(f) + 0.4
 	}
 	return headRows(f) + graphRows + 0.3 + laneRows*float64(len(p.lanes)) + padRows
@@ -205,72 +210,65 @@ func (e strips) keys() []legendEntry {
 	}
 }
 
-// secondsAxis returns a plot whose X axis is seconds since injection and whose Y axis is hidden.
-func secondsAxis(f Format, from, to float64) *gonum.Plot {
-	p := newPlot(f)
-	p.X.Min, p.X.Max = from, to
-	p.X.Tick.Marker = linearTicks(f.ticks(10), func(s float64) string { return formatCount(s) + " s" })
-	p.HideY()
-	p.Y.Min, p.Y.Max = 0, 1
-	return p
-}
-
 func (e strips) draw(dc draw.Canvas, f Format) {
-	p := secondsAxis(f, e.from, e.to)
-	p.Add(plotter(func(c draw.Canvas, x, y func(float64) vg.Length) {
-		top := c.Max.Y
-		for i := range e.panels {
-			e.panels[i].draw(c, f, top, x)
-			next := top - f.length(e.panels[i].rows(f))
-			if at := e.panels[i].occurrence; at != nil {
-				start := float64(at.Episode.Start) / 1000
-				addTimeRegion(c, vg.Rectangle{Min: vg.Point{X: c.Min.X, Y: next + f.length(padRows)}, Max: vg.Point{X: c.Max.X, Y: top - f.length(headRows(f))}},
-					at.Trial, start+e.from, start+e.to)
+	axes := newPlot(f)
+	axes.X.Min, axes.X.Max = e.from, e.to
+	axes.X.Tick.Marker = linearTicks(f.ticks(10), func(s float64) string { return formatCount(s) + " s" })
+	axes.HideY()
+	axes.Y.Min, axes.Y.Max = 0, 1
+	axes.Add(plotter(func(c draw.Canvas, x, _ func(float64) vg.Length) {
+		for _, p := range e.panels {
+			c.Min.Y = c.Max.Y - f.length(p.rows(f))
+			p.drawHeading(c, f)
+			if p.na == "" {
+				body := draw.Crop(c, 0, 0, f.length(padRows), -f.length(headRows(f)))
+				p.draw(body, f, x)
+				start := float64(p.shown.Start) / 1000
+				addTimeRegion(c, body.Rectangle, p.shown.Trial, start+e.from, start+e.to)
 			}
-			top = next
+			c.Max.Y = c.Min.Y
 		}
 	}))
-	p.Draw(draw.Crop(dc, f.length(4.2), 0, 0, 0))
+	axes.Draw(draw.Crop(dc, f.length(4.2), 0, 0, 0))
 }
 
-func (p *panel) draw(c draw.Canvas, f Format, top vg.Length, x func(float64) vg.Length) {
+func (p *panel) drawHeading(c draw.Canvas, f Format) {
 	left := c.Min.X - f.length(4.2)
-	base := top - f.length(1.05)
-	bold := textStyle(p.system.tint(), f.Text, font.WeightBold)
+	base := c.Max.Y - f.length(1.05)
+	bold := textStyle(p.tint(), f.Text, font.WeightBold)
 	room := c.Size().X / 2
 	if f.Narrow {
 		room = c.Max.X - left
 	}
-	bold, name := squeeze(bold, p.system.label(), room)
+	bold, name := squeeze(bold, p.label(), room)
 	drawText(c, bold, vg.Point{X: left, Y: base}, name)
-	quiet := textStyle(muted, f.Text*0.95, font.WeightNormal)
 	says := vg.Point{X: left + bold.Width(name) + f.length(0.8), Y: base}
 	if f.Narrow {
 		says = vg.Point{X: left, Y: base - f.length(1.2)}
 	}
-	if p.occurrence == nil {
-		drawWithin(c, quiet, says, p.na, c.Max.X-says.X)
-		return
-	}
-	drawWithin(c, quiet, says, p.headline(), c.Max.X-says.X)
-	graph := draw.Canvas{Canvas: c.Canvas,
-		Min: vg.Point{X: c.Min.X, Y: top - f.length(headRows(f)+graphRows)},
-		Max: vg.Point{X: c.Max.X, Y: top - f.length(headRows(f))}}
-	lanesBottom := graph.Min.Y - f.length(0.3+laneRows*float64(len(p.lanes)))
-	p.shade(draw.Canvas{Canvas: c.Canvas, Min: vg.Point{X: c.Min.X, Y: lanesBottom}, Max: graph.Max}, x)
-	p.graph(graph, f, x)
+	drawWithin(c, valueStyle(f), says, p.headline(), c.Max.X-says.X)
+}
+
+// draw fills c with the graph and, below it, the lanes.
+func (p *panel) draw(c draw.Canvas, f Format, x func(float64) vg.Length) {
+	e := p.shown
+	bands([]span{{healFrom: float64(e.HealFrom-e.Start) / 1000, to: float64(e.End-e.Start) / 1000}})(c, x, nil)
+	c.Min.Y = c.Max.Y - f.length(graphRows)
+	p.graph(c, f, x)
 	for i, l := range p.lanes {
-		y := graph.Min.Y - f.length(0.3+laneRows*(float64(i)+0.5))
-		l.draw(c, f, y, p.system.tint(), float64(p.occurrence.Episode.Start), x)
+		l.draw(c, f, c.Min.Y-f.length(0.3+laneRows*(float64(i)+0.5)), float64(e.Start), x)
 	}
 }
 
 // headline returns the text above a panel, which gives the length of the episode's outages.
 func (p *panel) headline() string {
-	e := p.occurrence.Episode
-	line := "outage: " + GapSpread([]Occurrence{*p.occurrence}, OnInject).Text()
+	if p.na != "" {
+		return p.na
+	}
+	e := p.shown.Episode
+	line := "outage: " + outageText(outagesOf(view.Injections{Episodes: []metric.Episode{p.shown}}, metric.OutageBeforeHealing))
 	if h := e.Heal.Gap; h.Length > 0 {
-		line += ", after healing " + Time(h.Length)
+		line += ", after healing " + boundedTime(view.Single(metric.Milliseconds, metric.Observed(h.Length, h.Censored)))
 	}
 	if d := float64(e.Detect); finite(d) {
 		line += ", new leader after " + Time(e.Detect)
@@ -282,12 +280,6 @@ func (p *panel) headline() string {
 		line += ", goodput stayed low"
 	}
 	return line
-}
-
-func (p *panel) shade(c draw.Canvas, x func(float64) vg.Length) {
-	e := p.occurrence.Episode
-	s := span{from: 0, healFrom: float64(e.HealFrom-e.Start) / 1000, to: float64(e.End-e.Start) / 1000}
-	bands([]span{s})(c, x, nil)
 }
 
 // graph draws the goodput as an area, and the offered load as a dashed line.
@@ -302,12 +294,12 @@ func (p *panel) graph(c draw.Canvas, f Format, x func(float64) vg.Length) {
 	}
 	y := func(v float64) vg.Length { return c.Min.Y + vg.Length(v/(top*1.05))*c.Size().Y }
 	c.StrokeLine2(stroke(axis, 1, 0.6), c.Min.X, c.Min.Y, c.Max.X, c.Min.Y)
-	area(horizontalLine(good, 0), good, p.system.tint(), 0.4)(c, x, y)
-	line(good, stroke(p.system.tint(), 1, 0.9))(c, x, y)
+	area(horizontalLine(good, 0), good, p.tint(), 0.4)(c, x, y)
+	line(good, stroke(p.tint(), 1, 0.9))(c, x, y)
 	line(due, stroke(muted, 0.8, 0.8, 2, 1.5))(c, x, y)
 	scale := aligned(textStyle(muted, f.Text*0.85, font.WeightNormal), text.XRight)
 	drawText(c, scale, vg.Point{X: c.Min.X - f.length(0.4), Y: c.Max.Y - f.length(0.6)}, formatCount(roundTo(top, 2))+"/s")
-	if d := float64(p.occurrence.Episode.Detect); finite(d) {
+	if d := float64(p.shown.Detect); finite(d) {
 		detectMark(c, x(d/1000), c.Min.Y)
 	}
 }
@@ -319,7 +311,7 @@ func detectMark(c draw.Canvas, x, y vg.Length) {
 	c.Fill(polygon(vg.Point{X: x, Y: y + 8}, vg.Point{X: x + 6, Y: y + 5.8}, vg.Point{X: x, Y: y + 3.6}))
 }
 
-func (l outageLane) draw(c draw.Canvas, f Format, y vg.Length, t tint, startMS float64, x func(float64) vg.Length) {
+func (l outageLane) draw(c draw.Canvas, f Format, y vg.Length, startMS float64, x func(float64) vg.Length) {
 	label := aligned(textStyle(muted, f.Text*0.85, font.WeightNormal), text.XRight)
 	drawWithin(c, label, vg.Point{X: c.Min.X - f.length(0.4), Y: y - f.length(0.3)}, l.label, f.length(3.8))
 	c.StrokeLine2(stroke(axis, 0.5, 0.4), c.Min.X, y, c.Max.X, y)
@@ -349,13 +341,7 @@ func (e strips) alt() string {
 	var alt strings.Builder
 	alt.WriteString("Timelines from injection.")
 	for _, p := range e.panels {
-		if p.occurrence == nil {
-			fmt.Fprintf(&alt, " %s: %s.", p.system.label(), p.na)
-			continue
-		}
-		fmt.Fprintf(&alt, " %s: %s.", p.system.label(), p.headline())
+		fmt.Fprintf(&alt, " %s: %s.", p.label(), p.headline())
 	}
 	return alt.String()
 }
-
-var _ gonum.Plotter = plotter(nil)

@@ -13,7 +13,7 @@ import (
 
 // Heat charts the response times of a system's typical trial as a heat map. A column holds the requests
 // scheduled in one time bucket, a row is a range of response times, and darker cells have more requests.
-// Failed requests are in the lane above the axis. ok is false if the trial's summary has no heat map.
+// Failed requests are in the lane above the axis. ok is false if the trial has no timed requests.
 func Heat(s System, steps []Step) (c Chart, ok bool) {
 	t := s.Typical()
 	if len(t.Heat.Columns) == 0 {
@@ -40,8 +40,8 @@ func Heat(s System, steps []Step) (c Chart, ok bool) {
 		axes:   axisNames{x: "time", y: "response time of " + s.label()},
 		height: func(f Format) vg.Length { return f.pickHeight(230, 200) + plan.furtherLanes(f) },
 		body: func(dc draw.Canvas, f Format) {
-			area := m.draw(dc, f, s.tint(), plan, t.Facts.Deadline.Seconds()*1000)
-			addTimeRegion(dc, area, t, 0, plan.seconds)
+			frame := responseTimes{plan, m.lo, m.hi, t.Facts.Deadline.Seconds() * 1000, m.failures()}
+			addTimeRegion(dc, frame.draw(dc, f, m.cells(s.tint(), f)), t, 0, plan.seconds)
 		},
 	}.of(s), true
 }
@@ -99,24 +99,6 @@ func (m *heatMap) ramp(t tint) legendEntry {
 			c.Fill(box(c.Min.X+vg.Length(i)*step, c.Min.Y, c.Min.X+vg.Length(i+1)*step, c.Max.Y))
 		}
 	}}
-}
-
-func (m *heatMap) draw(dc draw.Canvas, f Format, t tint, plan schedule, deadline float64) vg.Rectangle {
-	lo, hi := logRange(m.lo, m.hi)
-	p := newPlot(f)
-	timeAxis(p, f, plan.seconds)
-	top := setLogY(p, lo, hi, m.failed > 0, failedLabel)
-	p.Add(gridLines(nil, decadeTicks(lo, hi)), bands(plan.spans), plan.labels(f))
-	if m.failed > 0 {
-		p.Add(laneShade(top), m.failures(top))
-	}
-	p.Add(m.cells(t, f))
-	if deadline > lo && deadline < hi {
-		p.Add(threshold(deadline, "deadline "+formatMS(deadline), f))
-	}
-	dc.Max.Y -= plan.stripHeight(f)
-	p.Draw(dc)
-	return p.DataCanvas(dc).Rectangle
 }
 
 // narrowColumns is the largest number of columns in a narrow chart.
@@ -188,7 +170,7 @@ func (m *heatMap) cells(t tint, f Format) plotter {
 					j++
 				}
 				if level >= 0 {
-					addRect(&paths[level], clampX(c, x(float64(i)*width)), y0, clampX(c, x(float64(j)*width)), y1)
+					paths[level] = append(paths[level], box(clampX(c, x(float64(i)*width)), y0, clampX(c, x(float64(j)*width)), y1)...)
 				}
 				i = j
 			}
@@ -212,40 +194,19 @@ func (m *heatMap) at(c speed.HeatColumn, row int) int {
 }
 
 // failures shades the failure lane by the fraction of each column's requests that failed.
-func (m *heatMap) failures(top failureLane) plotter {
-	opacity := func(c speed.HeatColumn) float64 {
+func (m *heatMap) failures() (marks []failureMark) {
+	width := float64(m.BinMS) / 1000
+	for i, c := range m.Columns {
+		mark := failureMark{float64(i) * width, float64(i+1) * width, 0.45}
 		switch {
 		case c.Failed == 0:
-			return 0
+			continue
 		case 2*c.Failed >= c.Due:
-			return 1
+			mark.opacity = 1
 		case 10*c.Failed >= c.Due:
-			return 0.75
+			mark.opacity = 0.75
 		}
-		return 0.45
+		marks = addFailure(marks, mark)
 	}
-	return func(c draw.Canvas, x, y func(float64) vg.Length) {
-		width := float64(m.BinMS) / 1000
-		for i := 0; i < len(m.Columns); {
-			j, a := i+1, opacity(m.Columns[i])
-			for j < len(m.Columns) && opacity(m.Columns[j]) == a {
-				j++
-			}
-			if a > 0 {
-				x0, x1 := clampX(c, x(float64(i)*width)), clampX(c, x(float64(j)*width))
-				c.SetColor(alarm.alpha(a))
-				c.Fill(box(x0, y(top.from), max(x1, x0+1), y(top.to)))
-			}
-			i = j
-		}
-	}
-}
-
-// addRect appends a rectangle to a path.
-func addRect(p *vg.Path, x0, y0, x1, y1 vg.Length) {
-	p.Move(vg.Point{X: x0, Y: y0})
-	p.Line(vg.Point{X: x1, Y: y0})
-	p.Line(vg.Point{X: x1, Y: y1})
-	p.Line(vg.Point{X: x0, Y: y1})
-	p.Close()
+	return marks
 }

@@ -59,8 +59,7 @@ func lagChart(s System, steps []Step) (c Chart, ok bool) {
 		axes:   axisNames{x: "time", y: "replica lag of " + s.label()},
 		height: func(f Format) vg.Length { return f.pickHeight(180, 160) + plan.furtherLanes(f) },
 		body: func(dc draw.Canvas, f Format) {
-			p := newPlot(f)
-			timeAxis(p, f, plan.seconds)
+			p := timePlot(f, plan.seconds)
 			p.Y.Min, p.Y.Max = 0, highestLag(t)*lagHeadroom
 			ticks := linearTicks(4, formatMS)
 			p.Y.Tick.Marker = withGutter(ticks)

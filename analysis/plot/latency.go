@@ -3,8 +3,10 @@ package plot
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"golang.org/x/image/font"
+	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -34,7 +36,7 @@ func Latency(s System, steps []Step) Chart {
 					c.DrawGlyphNoClip(draw.GlyphStyle{Color: s.tint().alpha(0.55), Radius: 1.5, Shape: draw.CircleGlyph{}}, c.Center())
 				}},
 			}
-			if hasInfinite(bins) {
+			if slices.ContainsFunc(bins, func(b view.TimePoint) bool { return failureOpacity(b) > 0 }) {
 				keys = append(keys, areaKey("some requests failed", alarm, 0.75))
 			}
 			return append(keys, plan.keys(f)...)
@@ -45,15 +47,6 @@ func Latency(s System, steps []Step) Chart {
 			drawLatency(dc, f, s, plan, bins, deadline)
 		},
 	}.of(s)
-}
-
-func hasInfinite(bins []view.TimePoint) bool {
-	for _, b := range bins {
-		if math.IsInf(b.Max, 1) {
-			return true
-		}
-	}
-	return false
 }
 
 func drawLatency(dc draw.Canvas, f Format, s System, plan schedule, bins []view.TimePoint, deadlineMS float64) {
@@ -68,50 +61,67 @@ func drawLatency(dc draw.Canvas, f Format, s System, plan schedule, bins []view.
 			}
 		}
 	}
-	lo, hi = logRange(lo, hi)
-	p := newPlot(f)
-	timeAxis(p, f, plan.seconds)
-	infinite := hasInfinite(bins)
-	top := setLogY(p, lo, hi, infinite, failedLabel)
-	p.Add(gridLines(nil, decadeTicks(lo, hi)), bands(plan.spans), plan.labels(f))
-	if infinite {
-		p.Add(laneShade(top), failureMarks(bins, top))
-	}
-	if deadlineMS > lo && deadlineMS < hi {
-		p.Add(threshold(deadlineMS, "deadline "+formatMS(deadlineMS), f))
-	}
-	p.Add(area(p50, p99, s.tint(), 0.18), dots(worst, s.tint()), line(p99, stroke(s.tint(), 1, 0.9)), line(p50, stroke(s.tint(), 1, 1.9)))
+	data := []gonum.Plotter{area(p50, p99, s.tint(), 0.18), dots(worst, s.tint()), line(p99, stroke(s.tint(), 1, 0.9)), line(p50, stroke(s.tint(), 1, 1.9))}
 	if len(bins) == 0 {
-		p.Add(noDataLabel(f))
+		data = append(data, noDataLabel(f))
 	}
-	dc.Max.Y -= plan.stripHeight(f)
-	p.Draw(dc)
+	var failures []failureMark
+	for _, b := range bins {
+		half := (bins[min(1, len(bins)-1)].At - bins[0].At) / 2
+		failures = addFailure(failures, failureMark{b.At - half, b.At + half, failureOpacity(b)})
+	}
+	responseTimes{plan, lo, hi, deadlineMS, failures}.draw(dc, f, data...)
 }
 
-// failureMarks shades the failure lane: light where any request failed, darker where 1% failed, and
-// solid where half failed.
-func failureMarks(bins []view.TimePoint, top failureLane) plotter {
-	return func(c draw.Canvas, x, y func(float64) vg.Length) {
-		half := 0.0
-		if len(bins) > 1 {
-			half = (bins[1].At - bins[0].At) / 2
-		}
-		for i := 0; i < len(bins); {
-			j, share := i+1, failureOpacity(bins[i])
-			for j < len(bins) && failureOpacity(bins[j]) == share {
-				j++
-			}
-			x0, x1 := clampX(c, x(bins[i].At-half)), clampX(c, x(bins[j-1].At+half))
-			if share > 0 {
-				c.SetColor(alarm.alpha(share))
+// responseTimes is the frame of a chart of response times, in ms, against the time of a trial.
+type responseTimes struct {
+	plan             schedule
+	lo, hi, deadline float64
+	failures         []failureMark
+}
+
+// A failureMark shades a period of the failure lane. Its times are in seconds.
+type failureMark struct{ from, to, opacity float64 }
+
+// addFailure appends a mark unless it is invisible. To keep the file small, it merges equal neighbours.
+func addFailure(all []failureMark, m failureMark) []failureMark {
+	const rounding = 1e-6
+	switch last := len(all) - 1; {
+	case m.opacity == 0:
+	case last >= 0 && all[last].opacity == m.opacity && m.from-all[last].to < rounding:
+		all[last].to = m.to
+	default:
+		all = append(all, m)
+	}
+	return all
+}
+
+// draw draws the data with the faults, the failures and the deadline, and returns the data area.
+func (r responseTimes) draw(dc draw.Canvas, f Format, data ...gonum.Plotter) vg.Rectangle {
+	lo, hi := logRange(r.lo, r.hi)
+	p := timePlot(f, r.plan.seconds)
+	top := setLogY(p, lo, hi, r.failures != nil, failedLabel)
+	p.Add(gridLines(nil, decadeTicks(lo, hi)), bands(r.plan.spans), r.plan.labels(f))
+	if r.failures != nil {
+		p.Add(laneShade(top), plotter(func(c draw.Canvas, x, y func(float64) vg.Length) {
+			for _, m := range r.failures {
+				x0, x1 := clampX(c, x(m.from)), clampX(c, x(m.to))
+				c.SetColor(alarm.alpha(m.opacity))
 				c.Fill(box(x0, y(top.from), max(x1, x0+1), y(top.to)))
 			}
-			i = j
-		}
+		}))
 	}
+	p.Add(data...)
+	if r.deadline > lo && r.deadline < hi {
+		p.Add(threshold(r.deadline, "deadline "+formatMS(r.deadline), f))
+	}
+	dc.Max.Y -= r.plan.stripHeight(f)
+	p.Draw(dc)
+	return p.DataCanvas(dc).Rectangle
 }
 
-// failureOpacity returns the opacity of the point's mark in the failure lane.
+// failureOpacity returns the opacity of the point's mark in the failure lane: light where any request failed, darker
+// where 1% failed, and solid where half failed.
 func failureOpacity(b view.TimePoint) float64 {
 	switch {
 	case math.IsInf(b.P50, 1):

@@ -37,3 +37,12 @@ func formatCount(x float64) string {
 func formatPercent(q float64) string { return fmt.Sprintf("%.6g%%", q*100) }
 
 func finite(x float64) bool { return !math.IsNaN(x) && !math.IsInf(x, 0) }
+
+// roundTo rounds x to n significant digits.
+func roundTo(x float64, n int) float64 {
+	if x == 0 || !finite(x) {
+		return x
+	}
+	p := math.Pow(10, float64(n-1)-math.Floor(math.Log10(math.Abs(x))))
+	return math.Round(x*p) / p
+}

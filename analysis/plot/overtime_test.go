@@ -94,8 +94,8 @@ func TestHeatIsSmall(t *testing.T) {
 	}
 }
 
-// Summaries from an earlier version have no heat maps or roles, but still get the other charts.
-func TestOlderSummariesHaveTheirCharts(t *testing.T) {
+// A trial without timed requests or roles still gets the other charts.
+func TestChartsWithoutHeatMapsOrRoles(t *testing.T) {
 	messages := golden.Open(t)
 	run := quickstart()
 	with := len(plot.All(run))

@@ -77,8 +77,7 @@ func Throughput(s System, steps []Step) Chart {
 func attemptsStroke() draw.LineStyle { return stroke(ink, 0.85, 0.8) }
 
 func drawThroughput(dc draw.Canvas, f Format, s System, plan schedule, bins []view.TimePoint, per int, others [][]xy) *gonum.Plot {
-	p := newPlot(f)
-	timeAxis(p, f, plan.seconds)
+	p := timePlot(f, plan.seconds)
 	p.Y.Min, p.Y.Max = 0, throughputTop(bins)
 	p.Y.Tick.Marker = withGutter(linearTicks(4, formatCount))
 	due := points(bins, func(b view.TimePoint) float64 { return b.Due })
@@ -150,10 +149,12 @@ func peaks(pts []xy, t tint, top float64, f Format) plotter {
 	}
 }
 
-// timeAxis sets the horizontal axis to seconds.
-func timeAxis(p *gonum.Plot, f Format, seconds float64) {
+// timePlot returns a plot whose X axis is the time of a trial, in seconds.
+func timePlot(f Format, seconds float64) *gonum.Plot {
+	p := newPlot(f)
 	p.X.Min, p.X.Max = 0, seconds
 	p.X.Tick.Marker = clockTicks(f.ticks(10))
+	return p
 }
 
 // clockTicks places at most about n ticks on an axis of seconds, at round numbers of seconds, minutes or

@@ -2,6 +2,8 @@ package report
 
 import (
 	"html"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -12,6 +14,7 @@ import (
 	"nines/analysis/compare"
 	"nines/analysis/plot"
 	"nines/internal/comparison/scorecard"
+	"nines/results"
 )
 
 func chartsOfEveryKind(t *testing.T) map[string][]plot.Chart {
@@ -111,4 +114,33 @@ func TestLinesOfAFigureDifferInGrey(t *testing.T) {
 	if styles = slices.Compact(styles); len(styles) != systems {
 		t.Errorf("%d systems have the lines %q", systems, styles)
 	}
+}
+
+func TestStaleChartsAreRemoved(t *testing.T) {
+	dir := t.TempDir()
+	current, stale := plot.Percentiles(quickstart()), plot.Gaps(quickstart())
+	if err := writeCharts(dir, []plot.Chart{current, stale}); err != nil {
+		t.Fatal(err)
+	}
+	path := func(name string) string { return filepath.Join(dir, results.ChartsDir, name) }
+	for _, name := range []string{"gaps.png", "gaps.pdf", "mine.svg", "mine.png"} {
+		if err := os.WriteFile(path(name), []byte("<svg/>"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := writeCharts(dir, []plot.Chart{current}); err != nil {
+		t.Fatal(err)
+	}
+	for name, kept := range map[string]bool{
+		"gaps.svg": false, "gaps.png": false, "gaps.pdf": true, "mine.svg": true, "mine.png": true, current.Name + ".svg": true,
+	} {
+		if _, err := os.Stat(path(name)); (err == nil) != kept {
+			t.Errorf("%s: %v, want it kept: %t", name, err, kept)
+		}
+	}
+}
+
+// Reads may go on while writes fail, so the full outages alone could flatter a system.
+func TestGapsHasWriteDowntimeAndLostWrites(t *testing.T) {
+	mustSay(t, plot.Gaps(lostWritesRun()).Alt, "hashiraft", "write downtime", "lost writes: 34 of 612")
 }

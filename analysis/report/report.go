@@ -26,7 +26,6 @@ import (
 	"nines/analysis/episodes"
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
-	"nines/analysis/plot"
 	"nines/analysis/project"
 	"nines/results"
 )
@@ -139,7 +138,7 @@ func Write(dir string, m results.Manifest, summaries []analysis.Summary, b Besid
 		err = errors.Join(results.WriteBytes(filepath.Join(dir, results.TablesFile), tables), set.Write(filepath.Join(dir, results.EpisodesFile)))
 	}
 	if !b.NoChartFiles {
-		err = errors.Join(err, writeCharts(filepath.Join(dir, results.ChartsDir), r))
+		err = errors.Join(err, writeCharts(dir, chartFiles(r)))
 	}
 	if page.Wait(); pageErr != nil {
 		err = errors.Join(err, fmt.Errorf("make the page: %w", pageErr))
@@ -164,13 +163,6 @@ func readThresholds(dir string, gaps []results.Gap) ([]results.Threshold, error)
 		}
 	}
 	return all.Results, err
-}
-
-func writeCharts(dir string, r *section.Report) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return fmt.Errorf("create the directory for charts: %w", err)
-	}
-	return plot.WriteAll(chartFiles(r), func(name string, data []byte) error { return results.WriteBytes(filepath.Join(dir, name), data) })
 }
 
 // A Live is the page of a run in progress: the results so far, the latest trials, and the running

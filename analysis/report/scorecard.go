@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -41,16 +40,12 @@ func Scorecard(w io.Writer, dir string, c *scorecard.Card, v View) error {
 		return fmt.Errorf("make the page of the scorecard: %w", err)
 	}
 	charts = append(charts, plot.ScorecardFaults(scores)...) // the page has these as tables
-	chartsDir := filepath.Join(dir, results.ChartsDir)
-	if err := os.MkdirAll(chartsDir, 0o755); err != nil {
-		return fmt.Errorf("create the directory for charts: %w", err)
-	}
 	err = errors.Join(
 		results.WriteJSON(filepath.Join(dir, scorecard.File), c),
 		writeScorecardCSV(dir, c, scores),
 		writeMarkdown(filepath.Join(dir, scorecard.TablesFile), render.ScorecardMarkdown(s, command)),
 		results.WriteBytes(filepath.Join(dir, scorecard.PageFile), page),
-		plot.WriteAll(charts, func(name string, data []byte) error { return results.WriteBytes(filepath.Join(chartsDir, name), data) }),
+		writeCharts(dir, charts),
 	)
 	if err != nil {
 		return err

@@ -154,7 +154,7 @@ func RunPage(r *section.Report, dir string) ([]byte, error) {
 		case section.Faults:
 			x := pagePart{ID: fmt.Sprint("fault-", len(p.Faults)+1), Title: part.Title, Fault: part.Step.Name(), Tables: p.tables(part.Tables...)}
 			if few {
-				x.Figures = p.figures(append([]plot.Chart{plot.EpisodeStrips(all, *part.Step)}, plot.Episodes(all, *part.Step)...), section.Episode, section.Outage, section.Deadline)
+				x.Figures = p.figures([]plot.Chart{plot.EpisodeStrips(all, *part.Step)}, section.Episode, section.Outage, section.Deadline)
 			}
 			p.Faults = append(p.Faults, x)
 		case section.Systems:
@@ -167,11 +167,11 @@ func RunPage(r *section.Report, dir string) ([]byte, error) {
 		}
 	}
 	if r.Run.Purpose == view.Measurement && len(all) > 0 {
-		p.DetailFigures = slices.Concat(p.figures(optional(plot.FailoverTable(all)), section.Outage),
-			p.figures(plot.Outages(all), section.Outage, section.Censored), p.figures(optional(plot.Lost(all)), section.Probes))
-		if few {
-			p.DetailFigures = append(p.DetailFigures, p.figures(optional(plot.Windows(all)), section.Deadline)...)
+		p.DetailFigures = p.figures(optional(plot.FailoverTable(all)), section.Outage)
+		if few && len(steps) > 0 {
+			p.DetailFigures = append(p.DetailFigures, p.figures([]plot.Chart{plot.Gaps(all)}, section.Outage, section.Probes)...)
 		}
+		p.DetailFigures = append(p.DetailFigures, p.figures(plot.Outages(all), section.Outage, section.Censored)...)
 		p.Trials, p.Groups = timelines(all, readLogs(dir, all))
 	}
 	p.addPictures(r)

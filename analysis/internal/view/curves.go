@@ -2,11 +2,8 @@ package view
 
 import (
 	"math"
-	"slices"
 
 	"nines/analysis"
-	"nines/analysis/internal/availability"
-	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 )
 
@@ -21,41 +18,6 @@ func (s *System) LatencyOrFailed(id metric.ID) (float64, Status) {
 	}
 	v := s.Value(m)
 	return v.Estimate, v.Validity.Status
-}
-
-func windowsOf(t *analysis.Summary, users bool) []availability.Worst {
-	if users {
-		return t.Windows.Users
-	}
-	return t.Windows.Ops
-}
-
-// WindowCurve returns the worst success ratio, or the worst user-uptime, at each window length that all the trials
-// behind it have.
-func (s *System) WindowCurve(users bool) (out []Point) {
-	like := metric.Worst1s
-	if users {
-		like = metric.UserUptime
-	}
-	worst := like.Metric()
-	worst.Join = metric.WorstWindow
-	trials, _ := s.Behind(worst)
-	trials = AllRequests(trials)
-	for _, w := range windowsOf(trials[0], users) {
-		read := func(t *analysis.Summary) metric.Sample {
-			for _, other := range windowsOf(t, users) {
-				if other.Length == w.Length {
-					return metric.Of(other.Ratio)
-				}
-			}
-			return metric.None()
-		}
-		lacks := func(t *analysis.Summary) bool { return !read(t).Present() }
-		if v := s.Value(worst.FromTrial(read)); v.Present() && !slices.ContainsFunc(trials, lacks) {
-			out = append(out, Point{float64(w.Length), v.Estimate})
-		}
-	}
-	return out
 }
 
 // PercentileCurve converts quantiles to points. The maximum, q = 1, is placed at 1/(1-q) = N, because N
@@ -117,21 +79,4 @@ func Interpolate(c []Point, x float64) float64 {
 		}
 	}
 	return math.NaN()
-}
-
-// LongestOutages is the median of the longest full outage in one phase of each episode that was probed.
-func LongestOutages(all []metric.Episode, phase func(*analysis.Episode) downtime.Window) Value {
-	var outages []metric.Sample
-	for _, e := range all {
-		probes := &e.Trial.Gaps
-		if !probes.Measured {
-			continue
-		}
-		longest := phase(e.Episode).Gap
-		x := metric.Observed(longest.Length, longest.Censored)
-		x.Resolution = float64(probes.Resolution)
-		x.Floor = float64(max(probes.Threshold, probes.NoiseFloor, e.Unobserved))
-		outages = append(outages, x)
-	}
-	return MedianOfSamples(metric.Milliseconds, outages, Validity{})
 }
