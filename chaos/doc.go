@@ -53,5 +53,6 @@ package chaos
 //  4. Give it words in analysis/internal/view/faultphrases.go. Without them, reports show the expression.
 //  5. If it loads the machine, tell the checks of machine noise in analysis/internal/validity and internal/explore,
 //     which would otherwise blame the machine for its effect.
-//  6. Run make golden PKG=./chaos, which regenerates the tables in package faultkind. Some tests fail until those have
+//  6. Add it to the built-in scenario storm, or to the exceptions in bench/scenario/storm_test.go.
+//  7. Run make golden PKG=./chaos, which regenerates the tables in package faultkind. Some tests fail until those have
 //     been compiled. Then run make golden.

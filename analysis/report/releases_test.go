@@ -35,6 +35,8 @@ var releasedRuns = map[string][]string{
 	"cb5e9d9f": {"transactions", "fault-table", "search/broken-decision/bank/run", "scorecard/2pc/faults"},
 	"a8b8f981": {"parts", "transactions", "request-log"},
 	"3258aaef": {"protocols"},
+
+	"3258aaef-scenarios": {"pinned"},
 }
 
 // corrected matches, for some runs, the fields that a release got wrong or measured less carefully.

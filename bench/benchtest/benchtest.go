@@ -83,12 +83,12 @@ func Explore(t testing.TB, scenario string, search Search, own ...System) {
 
 // adapt returns the built-in systems and the caller's.
 func adapt(own []System) (setup.Systems, error) {
-	if err := declared.Check(own, protocols.Reserved(protocols.All().Names())); err != nil {
+	all := protocols.All()
+	if err := declared.Check(own, all.Names()); err != nil {
 		return nil, err
 	}
-	var rows setup.Systems
 	for _, s := range own {
-		rows = append(rows, declared.Outside(s, gotest.Warn))
+		all = append(all, declared.Outside(s, gotest.Warn))
 	}
-	return protocols.With(rows), nil
+	return all, nil
 }

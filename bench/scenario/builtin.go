@@ -17,7 +17,7 @@ import (
 	source "nines/internal/base/text"
 )
 
-//go:embed builtin/*.yaml builtin/released/*.yaml
+//go:embed builtin/*.yaml
 var builtin embed.FS
 
 //go:embed template.yaml
@@ -68,19 +68,26 @@ func Family(name string) (members []string, err error) {
 	return members, err
 }
 
+// readBuiltin returns the text of a built-in scenario, or nil if none has that name.
+func readBuiltin(name string) []byte {
+	if strings.ContainsAny(name, `/\.`) {
+		return nil
+	}
+	data, _ := builtin.ReadFile("builtin/" + name + ".yaml")
+	return data
+}
+
 // isBuiltin reports whether a file name and its text are what [Open] returns for a built-in scenario.
 func isBuiltin(file string, data []byte) bool {
 	name, isYAML := strings.CutSuffix(file, ".yaml")
-	text, _ := readBuiltin(name) // an unknown release has no text
+	text := readBuiltin(name)
 	return isYAML && text != nil && bytes.Equal(text, data)
 }
 
 // Open reads a built-in scenario by name, or a file by path, and returns the arguments for [Parse]. An
-// argument that contains a slash or a dot is always a path. NAME@RELEASE is a built-in scenario as a release
-// defined it.
+// argument that contains a slash or a dot is always a path.
 func Open(arg string) (file string, data []byte, err error) {
-	data, unknownRelease := readBuiltin(arg)
-	if data != nil {
+	if data := readBuiltin(arg); data != nil {
 		return arg + ".yaml", data, nil
 	}
 	data, err = source.ReadFile(arg, source.MostYAML)
@@ -93,8 +100,6 @@ func Open(arg string) (file string, data []byte, err error) {
 		return "", nil, fmt.Errorf("%s is a directory: want a scenario file, or the name of a built-in scenario", arg)
 	case !errors.Is(err, fs.ErrNotExist):
 		return "", nil, fmt.Errorf("read the scenario: %w", err)
-	case unknownRelease != nil:
-		return "", nil, unknownRelease
 	}
 	list, err := List()
 	if err != nil {

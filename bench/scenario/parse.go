@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"time"
 
 	yaml "go.yaml.in/yaml/v4"
 
@@ -14,11 +15,22 @@ import (
 
 // Parse parses and validates a scenario. The file name appears in errors, and is the default name of the
 // scenario. Overrides are applied in order, before validation. The error is of type [Errors].
-//
-// Overrides that a release accepted for a built-in scenario keep working. If they are invalid today, Parse leaves
-// out the systems that were added since, or else uses that release's definition, and says so in Scenario.Notes.
 func Parse(file string, data []byte, cat Catalog, sets ...Set) (*Scenario, error) {
-	return Use{}.Parse(file, data, cat, sets...)
+	return ParseScaled(file, data, cat, 0, sets...)
+}
+
+// ParseScaled is like [Parse], and scales the faults of a built-in scenario down to a length if they do not fit into it.
+// A length of 0 scales nothing.
+func ParseScaled(file string, data []byte, cat Catalog, length time.Duration, sets ...Set) (*Scenario, error) {
+	from := origin{file: file, read: func() (*yaml.Node, Errors) { return parseTree(file, data) }, builtin: isBuiltin(file, data)}
+	if !from.builtin {
+		return parseAll(from, cat, sets)
+	}
+	s, err := parseScaled(from, cat, sets, length)
+	if err != nil {
+		return onRealServers(from, cat, sets, length, err)
+	}
+	return s, nil
 }
 
 // Recall is like [Parse] for the output of [Scenario.YAML], which has been validated before. It accepts
@@ -89,7 +101,7 @@ func parse(from origin, cat Catalog, sets []Set) (s *Scenario, unsupported, errs
 	if d.ok("") {
 		d.complete(s, file.fields)
 		d.check(s)
-		d.noteZeros(s)
+		d.checkZeros(s)
 	}
 	if from.whole != nil {
 		d.checkWhole(from.whole)
@@ -122,7 +134,6 @@ func parse(from origin, cat Catalog, sets []Set) (s *Scenario, unsupported, errs
 // returns an equal scenario.
 func (s *Scenario) YAML() ([]byte, error) {
 	tree := schema(s, &Catalog{}).write()
-	s.restoreZeros(tree)
 	if s.sizing == ownSize { // as a file, the text would state a size
 		remove(tree, []string{"nodes"})
 	}

@@ -56,7 +56,6 @@ type Scenario struct {
 	derived []string // paths of fields that were derived from others
 	inT     []Set    // fields that use the unit T, if T differs between cells
 
-	zeros map[string]string // see [Scenario.ReplacedZeros]
 }
 
 // Regression, unless it is zero, makes a scenario a regression test. Its trials then have the same seed, and are judged

@@ -1,8 +1,10 @@
 package scenario
 
 import (
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // sizing says which size the systems have whose own default size differs from that of a scenario. It matters only if
@@ -75,4 +77,19 @@ func parseAll(from origin, cat Catalog, sets []Set) (*Scenario, error) {
 	}
 	s.Notes = append(s.Notes, fmt.Sprintf("scenario field nodes: %d does not work, so remove it or set another size: %s", s.Nodes, firstProblem(err)))
 	return s, nil
+}
+
+// firstProblem describes the first error without its position, and without the path of a system.
+func firstProblem(err error) string {
+	e, ok := errors.AsType[*Error](err)
+	switch {
+	case !ok:
+		return err.Error()
+	case e.Set != "":
+		return e.Error()
+	}
+	if path, problem, ok := strings.Cut(e.Text, ": "); ok && strings.HasPrefix(path, "systems[") {
+		return problem
+	}
+	return e.Text
 }

@@ -9,9 +9,9 @@ import (
 	"nines/internal/test/messagetest"
 )
 
-// The built-in storm scenario has every kind of fault, with these exceptions. at(P, F) needs failpoints,
-// which its two Raft libraries lack. pause needs virtual time, and the pod faults
-// need pods. move-slots needs shards. run and mark are user-defined. throttle would change a released schedule.
+// The built-in storm scenario has every kind of fault, apart from those that its description names. at(P, F) needs
+// failpoints, which its two Raft libraries lack. pause needs virtual time, and the pod faults
+// need pods. move-slots needs shards. run and mark are user-defined.
 func TestStormHasEveryFault(t *testing.T) {
 	file, data, err := Open("storm")
 	if err != nil {

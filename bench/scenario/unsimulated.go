@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	yaml "go.yaml.in/yaml/v4"
 
@@ -17,20 +18,26 @@ func simulatedFields() []string {
 }
 
 // onRealServers is the last resort for a built-in scenario that is invalid with its overrides. If they choose real
-// servers, it leaves out the fields that only a simulation can apply. Otherwise it returns the error of failed.
-func (u Use) onRealServers(failed attempt, cat Catalog, sets []Set) (*Scenario, error) {
-	next := u.try(candidate{definition: failed.definition, unsimulated: true}, cat, sets)
-	s := next.scenario
-	switch {
-	case s == nil && errorCount(next.err) < errorCount(failed.err): // the user needs to correct only these
-		return nil, next.err
-	case s == nil, !cat.onlyRealServers(s):
-		return nil, failed.err
-	case cat.usesExistingCluster(s): // the load and the faults of a simulation were not chosen for a cluster with other users
-		return nil, failed.err
+// servers, it leaves out the fields that only a simulation can apply. Otherwise it returns failed, the error with those fields.
+func onRealServers(from origin, cat Catalog, sets []Set, length time.Duration, failed error) (*Scenario, error) {
+	var fields, axes []string
+	read := from.read
+	from.read = func() (*yaml.Node, Errors) {
+		root, errs := read()
+		if errs == nil {
+			fields, axes = removeSimulated(root)
+		}
+		return root, errs
 	}
-	root, _ := parseTree(failed.name, failed.data) // it has just been parsed
-	fields, axes := removeSimulated(root)
+	s, err := parseScaled(from, cat, sets, length)
+	switch {
+	case s == nil && errorCount(err) < errorCount(failed): // the user needs to correct only these
+		return nil, err
+	case s == nil, !cat.onlyRealServers(s):
+		return nil, failed
+	case cat.usesExistingCluster(s): // the load and the faults of a simulation were not chosen for a cluster with other users
+		return nil, failed
+	}
 	s.Notes = append(s.Notes, fmt.Sprintf("real servers run %s in real time, without its settings for a simulation (%s)", s.Name, humanize.All(fields)))
 	if len(axes) > 0 {
 		s.Notes = append(s.Notes, fmt.Sprintf("%s does not vary %s on real servers: change the server's own setting to compare", s.Name, humanize.All(axes)))

@@ -11,9 +11,7 @@ systems:
   - {system: redis, label: redis-always, append-only: always}
   - zookeeper
   # Each client is pinned to one node, as for the other systems. On the default route, new connections would slow the recovery.
-  # Scripts read the results under either label.
   - {system: patroni, route: nodes}
-  - {system: patroni, label: patroni-pinned, route: nodes}
 nodes: 3
 warmup: 8s # ZooKeeper stalls while its JVM warms up
 links: none # no added latency, so packets bypass the relay in nines

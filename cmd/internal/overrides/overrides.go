@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"nines/bench/scenario"
 	"nines/cmd/internal/credentials"
@@ -81,7 +82,7 @@ type Source struct {
 	Data    []byte
 	Builtin bool
 	Err     error
-	Use     scenario.Use
+	Length  time.Duration    // unless it is 0, the faults of a built-in scenario are scaled down to fit into it
 	Outside assembly.Outside // the systems that it may name beside the built-in ones
 }
 
@@ -132,7 +133,7 @@ func (from Source) Read(secrets *redact.Secrets, sets []scenario.Set, named []Ch
 		return nil, append(problems, "nines: "+from.Err.Error())
 	}
 	secrets.Learn(string(from.Data)) // parse errors may quote the file
-	s, err := from.Use.Parse(from.File, from.Data, thresholdreport.Catalog(from.Outside...), sets...)
+	s, err := scenario.ParseScaled(from.File, from.Data, thresholdreport.Catalog(from.Outside...), from.Length, sets...)
 	var errs scenario.Errors
 	switch {
 	case errors.As(err, &errs):

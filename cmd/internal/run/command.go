@@ -26,7 +26,7 @@ import (
 
 // Command is nines run, with its flags.
 type Command struct {
-	Scenario string   `arg:"" optional:"" predictor:"scenario" help:"A built-in scenario or family (see: nines list scenarios), or a YAML file (see: nines init). NAME@RELEASE is a built-in scenario as that release defined it. Default: quickstart."`
+	Scenario string   `arg:"" optional:"" predictor:"scenario" help:"A built-in scenario or family (see: nines list scenarios), or a YAML file (see: nines init). Default: quickstart."`
 	More     []string `arg:"" optional:"" predictor:"scenario" help:"Further scenarios to run, with a combined table at the end."`
 	Systems  []string `predictor:"system" placeholder:"NAME" group:"Scenario:" help:"Systems to run instead of the scenario's (see: nines list systems). A name selects a system with its default settings. A label from the scenario selects it with the scenario's settings."`
 	Duration *string  `placeholder:"TIME" group:"Scenario:" help:"Length of the measured period, such as 20s."`
@@ -55,10 +55,9 @@ type Command struct {
 	cmdline.MetricsFlags
 	cmdline.Output
 
-	Secrets      *redact.Secrets         `kong:"-"`
-	Outside      assembly.Outside        `kong:"-"`
-	Checks       *thresholdreport.Checks `kong:"-"`
-	ValidateOnly bool                    `kong:"-"`
+	Secrets      *redact.Secrets  `kong:"-"`
+	Outside      assembly.Outside `kong:"-"`
+	ValidateOnly bool             `kong:"-"`
 	// discover is [wholeCluster], or nil if nothing may be contacted.
 	discover func(overrides.Source, []scenario.Set) []scenario.Set
 	// tested holds the claims that the run ends with, or is nil.
@@ -104,7 +103,6 @@ func (c *Command) run(ctx context.Context, t console.Terminal, checks *threshold
 		return exit.BadInput(err)
 	}
 	r := runner.Request{Options: c.Options(c.Out, c.KubeFlags, c.MetricsFlags, c.Output), Resume: c.Resume, Live: c.Live, Jobs: c.Jobs, Checks: checks}
-	c.Checks = checks
 	r.Outside = c.Outside
 	r.Slice = c.Slice
 	r.ValidateOnly = c.ValidateOnly
@@ -168,10 +166,6 @@ func (c *Command) Plans(names []string) (plans []runner.Plan, err error) {
 		one.Scenario, one.More = name, nil
 		one.repeatForClaims()
 		from := overrides.Open(name, c.Outside)
-		from.Use.Checks = c.Checks.Requirements(len(names) > 1)
-		if c.Slice.IsZero() { // all slices must choose the same definition, whatever their machines have
-			from.Use.Checks = append(from.Use.Checks, runner.CheckInstalled)
-		}
 		s, err := one.effectiveFrom(from)
 		if err != nil {
 			return nil, err

@@ -59,7 +59,7 @@ func (c *Command) effectiveFrom(from overrides.Source) (*scenario.Scenario, erro
 		}
 	}
 	if c.Duration != nil {
-		from.Use.Duration, _ = quantity.Duration(*c.Duration) // reading the scenario reports an invalid value
+		from.Length, _ = quantity.Duration(*c.Duration) // reading the scenario reports an invalid value
 	}
 	s, err := from.Read(c.Secrets, nil, c.Changes(), sets)
 	if err != nil {

@@ -97,21 +97,6 @@ func CheckBinaries(p assembly.Trial) error {
 	return err
 }
 
-// CheckInstalled is [CheckBinaries] for each system of a scenario.
-func CheckInstalled(s *scenario.Scenario) error {
-	checked := map[string]bool{}
-	for _, p := range assembly.List(s) {
-		if checked[p.System.Label] {
-			continue
-		}
-		checked[p.System.Label] = true
-		if err := CheckBinaries(p); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // binaryEffect says which binary the settings select.
 func binaryEffect(p assembly.Trial, sys *adapters.System, set map[string]string) (string, error) {
 	if sys.FileText() != nil {

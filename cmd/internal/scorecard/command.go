@@ -23,7 +23,6 @@ import (
 	"nines/internal/base/redact"
 	"nines/internal/comparison/scorecard"
 	"nines/internal/run/assembly"
-	"nines/internal/run/protocols"
 )
 
 // Command is nines scorecard, with its flags.
@@ -103,18 +102,15 @@ func (c *Command) Plans() ([]systemPlan, error) {
 	return c.defaultPlans()
 }
 
-// defaultPlans measures all protocols of this binary. New ones come last, because --set selects a system by its index.
+// defaultPlans measures all protocols of this binary.
 func (c *Command) defaultPlans() ([]systemPlan, error) {
-	all := []string{"etcdraft", "hashiraft", "raft", "paxos", "omnipaxos", "paxos-classic", "2pc", "3pc", "paxoscommit", "2pc-raft", "2pc-raft"}
+	all := []string{"etcdraft", "hashiraft", "raft", "paxos", "omnipaxos", "paxos-classic", "2pc", "3pc", "paxoscommit", "2pc-raft", "2pc-raft",
+		"epaxos", "calvin", "percolator"}
 	linked := c.Outside.WithProtocols() // a build tag can omit a library
 	all = slices.DeleteFunc(all, func(name string) bool { return !slices.Contains(linked.Names(), name) })
-	last := fmt.Sprintf("systems[%d]", len(all)-1)
-	for _, name := range append(protocols.Unreserved(), c.Outside.Names()...) {
-		if !slices.Contains(all, name) {
-			all = append(all, name)
-		}
-	}
-	plans, err := c.plansOf(all, append([]string{last + ".parallel=true", last + ".label=2pc-raft-par"}, c.Set...))
+	all = append(all, c.Outside.Names()...)
+	second := fmt.Sprintf("systems[%d]", slices.Index(all, "2pc-raft")+1)
+	plans, err := c.plansOf(all, append([]string{second + ".parallel=true", second + ".label=2pc-raft-par"}, c.Set...))
 	if err == nil {
 		return plans, nil
 	}

@@ -15,9 +15,7 @@ import (
 // validation functions. It does not check thresholds; the catalog of package thresholdreport does.
 func Catalog(outside ...scenario.SystemEntry) scenario.Catalog {
 	cat := catalogWith(Hosts())
-	own := Outside(outside).Names()
-	builtIn := slices.DeleteFunc(cat.Systems, func(e scenario.SystemEntry) bool { return slices.Contains(own, e.Name) })
-	cat.Systems = slices.Concat(outside, builtIn)
+	cat.Systems = slices.Concat(outside, cat.Systems)
 	return cat
 }
 

@@ -26,7 +26,7 @@ func Declare(binary string, systems []system.System) (outside Outside, err error
 	for _, e := range builtinEntries() {
 		taken = slices.Concat(taken, e.Aliases, []string{e.Name})
 	}
-	if err := declared.Check(systems, protocols.Reserved(taken)); err != nil {
+	if err := declared.Check(systems, taken); err != nil {
 		return nil, err
 	}
 	for _, s := range systems {
@@ -98,9 +98,9 @@ func (o Outside) Rows() (rows []adapters.System) {
 
 // WithProtocols returns all in-process systems: the built-in ones, and then these.
 func (o Outside) WithProtocols() setup.Systems {
-	var own setup.Systems
+	all := protocols.All()
 	for _, e := range o {
-		own = append(own, declared.Outside(*e.Declaration, nil))
+		all = append(all, declared.Outside(*e.Declaration, nil))
 	}
-	return protocols.With(own)
+	return all
 }

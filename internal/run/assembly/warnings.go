@@ -24,7 +24,6 @@ func Warnings(s *scenario.Scenario) []string {
 	all.idleUpgrades(s)
 	all.equalCells(s)
 	for _, c := range s.Cells() {
-		all.zeros(c.Scenario)
 		all.load(c.Scenario)
 		if !setup.IgnoresPolicy(c.Scenario) {
 			all.policy(c.Scenario)

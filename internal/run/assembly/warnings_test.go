@@ -52,7 +52,6 @@ func TestWarnings(t *testing.T) {
 		"workload: {distribution: uniform, theta: 2}":                             "workload.theta",
 		"workload: {distribution: uniform}, matrix: {workload.theta: [0.99, 2]}":  "workload.theta",
 		"workload: {distribution: hotspot, hot_keys: 80%, hot_ops: 20%}":          "workload.hot_ops",
-		"workload: {distribution: hotspot, hot_keys: 0}":                          "workload.hot_keys",
 		"workload: {name: register, distribution: latest}":                        "workload.distribution",
 		"workload: {name: register, reads: 1, cas: 50%}":                          "workload.cas",
 		"workload: {name: bank, value_size: 4KiB}":                                "workload.value_size",

@@ -3,7 +3,6 @@ package assembly
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,14 +16,6 @@ import (
 	"nines/internal/run/setup"
 	"nines/workloads"
 )
-
-// zeros warns of the zeros that select a default.
-func (w *warnings) zeros(s *scenario.Scenario) {
-	instead := s.ReplacedZeros()
-	for _, field := range slices.Sorted(maps.Keys(instead)) {
-		w.inCell(field, "0 selects the default, so %s", instead[field])
-	}
-}
 
 // load warns of a load that does not take its shape within the measured period.
 func (w *warnings) load(s *scenario.Scenario) {

@@ -9,6 +9,9 @@ import (
 	"nines/chaos"
 	"nines/internal/base/quorum"
 	"nines/internal/base/setting"
+	"nines/internal/protocol/calvin"
+	"nines/internal/protocol/epaxos"
+	"nines/internal/protocol/percolator"
 	"nines/internal/protocol/raftshard"
 	"nines/internal/run/declared"
 	"nines/internal/run/setup"
@@ -27,7 +30,8 @@ func Broken() []setup.System {
 		row.Prepare = func(s map[string]string) (setup.Prepared, error) { return prepareControl(&c, s) }
 		all = append(all, row)
 	}
-	for _, s := range unreservedControls() {
+	// Only nines explore exposes the bugs of these.
+	for _, s := range []system.System{epaxos.BrokenSystem(), calvin.BrokenSystem(), percolator.BrokenSystem(), epaxos.StuckSystem()} {
 		all = append(all, declared.System(s))
 	}
 	return all

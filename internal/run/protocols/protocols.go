@@ -13,6 +13,9 @@ import (
 	"nines/adapters/system"
 	"nines/adapters/threepc"
 	"nines/adapters/twopc"
+	"nines/internal/protocol/calvin"
+	"nines/internal/protocol/epaxos"
+	"nines/internal/protocol/percolator"
 	"nines/internal/protocol/twopcraft"
 	"nines/internal/run/declared"
 	"nines/internal/run/setup"
@@ -33,8 +36,10 @@ func Declarations() []system.System {
 			threepc.System(),
 			paxoscommit.System(),
 			twopcraft.System(),
+			epaxos.System(),
+			calvin.System(),
+			percolator.System(),
 		},
-		unreserved(),
 	)
 }
 

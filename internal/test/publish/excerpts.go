@@ -117,7 +117,7 @@ func anomalies(r *report) table {
 	return t
 }
 
-// powerLoss omits patroni-pinned, which the scenario keeps as a second label of patroni.
+// powerLoss omits patroni-pinned, which the reference run has as a second label of patroni.
 func powerLoss(r *report) table {
 	t := r.table("Faults", "system", "write downtime", "lost writes")
 	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return cells["system"] == "patroni-pinned" })

@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"archive/zip"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -14,18 +13,28 @@ import (
 	"nines/cmd/internal/explore"
 )
 
+// The recorded command names the scenario as quickstart@ccfdddda, and the scenario has disk.bandwidth: 0. A new run
+// accepts neither.
+func TestResultsOfADeletedScenarioOpen(t *testing.T) {
+	clitest.Slow(t)
+	dir := filepath.Join(unpackRelease(t, "3258aaef-scenarios"), "pinned")
+	rerun := []string{"run", "quickstart", "--systems", "etcdraft", "--time", "virtual", "--rate", "50", "--set", "probes.rate=20",
+		"--baseline", dir, "--threshold", "lost_writes <= baseline", "--out", filepath.Join(t.TempDir(), "again")}
+	for _, args := range [][]string{{"compare", dir, dir}, {"project", dir, "--years", "10"}, rerun, {"report", dir}} {
+		if out, errs, code := nines(t, args...); code == exit.Usage || code == exit.Internal || strings.Contains(out+errs, "ncomplete") {
+			t.Errorf("%s: exit code %d:\n%s%s", args[0], code, out, errs)
+		}
+	}
+	text, err := os.ReadFile(filepath.Join(dir, "tables.md"))
+	if err != nil || !strings.Contains(string(text), "load.policy=") {
+		t.Errorf("the report lacks the conditions of the recorded scenario (%v):\n%s", err, text)
+	}
+}
+
 // TestReleasedSearch resumes a finished search of release 67eee934, and reproduces its finding.
 func TestReleasedSearch(t *testing.T) {
 	clitest.Slow(t)
-	archive, err := zip.OpenReader("../analysis/report/testdata/releases/67eee934.zip")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer archive.Close()
-	dir := t.TempDir()
-	if err := os.CopyFS(dir, archive); err != nil {
-		t.Fatal(err)
-	}
+	dir := unpackRelease(t, "67eee934")
 	search := filepath.Join(dir, "search")
 	released, err := os.ReadFile(filepath.Join(search, explore.RecordFile))
 	if err != nil {
