@@ -28,7 +28,7 @@ func TestClaims(t *testing.T) {
   - claim: we are back within 6 s
     source: our runbook
     scenario: &quick `+strings.Replace(tinyScenario, "paxos, ", "", 1)+`
-    holds: gap_max(single) < 6s
+    holds: median(gap_max(single)) < 6s
   - claim: one server is enough
     scenario: *quick
     holds: outcome(single) = recovered
@@ -69,15 +69,15 @@ func TestSeries(t *testing.T) {
 	one, out := filepath.Join(dir, "one.yaml"), filepath.Join(dir, "out")
 	write(t, one, strings.Replace(tinyScenario, "{", "{reported: [{source: a paper, system: paxos, outcome: a quick recovery}], ", 1))
 	junit := filepath.Join(dir, "junit.xml")
-	checks := []string{"--threshold", "gaps(paxos) < 9", "--fail-on", "outcome(paxos) = recovered", "--junit", junit}
+	checks := []string{"--threshold", "gaps(paxos) < 9", "--threshold", "median(outcome(paxos)) = recovered", "--junit", junit}
 	outcomes := map[string]string{
-		"gaps(paxos) < 9 [quick: paxos]":                                        "passed",
-		"gaps(paxos) < 9 [quick-2: paxos]":                                      "passed",
-		"--fail-on 'outcome(paxos) = recovered' [quick: paxos, kill(leader)]":   "passed",
-		"--fail-on 'outcome(paxos) = recovered' [quick-2: paxos, kill(leader)]": "passed",
-		"write_downtime < 2s [quick: single]":                                   "",
-		"write_downtime < 2s [quick-2: paxos]":                                  "passed",
-		"write_downtime < 2s [quick-2: single]":                                 "failure",
+		"gaps(paxos) < 9 [quick: paxos]":                                    "passed",
+		"gaps(paxos) < 9 [quick-2: paxos]":                                  "passed",
+		"median(outcome(paxos)) = recovered [quick: paxos, kill(leader)]":   "passed",
+		"median(outcome(paxos)) = recovered [quick-2: paxos, kill(leader)]": "passed",
+		"write_downtime < 2s [quick: single]":                               "",
+		"write_downtime < 2s [quick-2: paxos]":                              "passed",
+		"write_downtime < 2s [quick-2: single]":                             "failure",
 	}
 	text, _ := exitsWith(t, exit.Breached, append([]string{"run", one, withThresholds(t, "write_downtime < 2s"), "--out", out}, checks...)...)
 	wantOutcomes(t, junit, outcomes)

@@ -121,7 +121,7 @@ func TestRefused(t *testing.T) {
 		{"run", "--rate", "-5"},
 		{"run", "--rate", "many"},
 		{"run", "--repeat", "0"},
-		{"run", "steady", "--fail-on", "gap_max(paxo) < 5s"},
+		{"run", "steady", "--threshold", "gap_max(paxo) < 5s"},
 		{"run", "--seed=-1"},
 		{"run", "--systems", "single,nosuch"},
 		{"run", "--systems", "a: b"},

@@ -18,7 +18,6 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
-	"nines/cmd/internal/watch"
 	"nines/internal/base/redact"
 	"nines/internal/run/assembly"
 	"nines/internal/test/testenv"
@@ -92,7 +91,7 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 			}
 		}
 		if err == nil {
-			err = thresholdreport.Run(t.Context(), io.Discard, thresholdreport.Options{Thresholds: c.Run.Threshold, FailOn: c.Run.FailOn}, func(*thresholdreport.Checks) error { return nil })
+			err = thresholdreport.Run(t.Context(), io.Discard, thresholdreport.Options{Thresholds: c.Run.Threshold}, func(*thresholdreport.Checks) error { return nil })
 		}
 		if err == nil && len(names) == 1 {
 			tryTrial(t, c.Run, tried)
@@ -123,7 +122,7 @@ func tryExample(t *testing.T, args []string, tried map[string]bool) {
 	case "calibrate", "doctor":
 	case "cleanup": // never contact the example's addresses, which the test does not own
 	case "watch": // never contact the example's addresses
-		o := thresholdreport.Options{Thresholds: c.Watch.Threshold, FailOn: c.Watch.FailOn, Outages: watch.Outages}
+		o := thresholdreport.Options{Thresholds: c.Watch.Threshold}
 		err = thresholdreport.Run(t.Context(), io.Discard, o, func(*thresholdreport.Checks) error { return nil })
 	case "project":
 		args = append(args, "--years", "100", "--out", ".")

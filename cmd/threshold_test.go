@@ -64,9 +64,7 @@ func TestThresholdsAreRefusedBeforeTheRun(t *testing.T) {
 	messages := golden.Open(t)
 	plain, out := withThresholds(t, ""), filepath.Join(t.TempDir(), "out")
 	for _, args := range [][]string{
-		{plain, "--fail-on", "success_ratio > 99.9"},
 		{plain, "--threshold", "success_ratio > 99.9"},
-		{plain, "--fail-on", "longest gap 5s"},
 		{plain, plain, "--threshold", "write_downtime(etcd) < 5s"},
 		{plain, "--repeat", "4", "--threshold", "latency_p50 < baseline + 5%"},
 		{plain, "--baseline", out},
@@ -88,10 +86,10 @@ func TestThresholdsOfRuns(t *testing.T) {
 	junit := filepath.Join(out, "junit.xml")
 	outcomes := map[string]string{"write_downtime < 2s [paxos]": "passed", "write_downtime < 2s [single]": "failure"}
 
-	// A --fail-on whose comparison looks inverted causes a warning, but is applied as written.
-	_, errs := exitsWith(t, exit.Breached, "run", file, "-q", "--out", out, "--junit", junit, "--fail-on", "gap_max > 50ms")
+	// A threshold whose comparison looks inverted causes a warning, but is applied as written.
+	_, errs := exitsWith(t, exit.Breached, "run", file, "-q", "--out", out, "--junit", junit, "--threshold", "gap_max > 50ms")
 	wantOutcomes(t, junit, outcomes)
-	wantOutcomes(t, junit, map[string]string{"--fail-on 'gap_max > 50ms' [single]": "passed"})
+	wantOutcomes(t, junit, map[string]string{"gap_max > 50ms [single]": "passed"})
 	if !strings.Contains(errs, "gap_max <= 50ms") {
 		t.Errorf("the opposite comparison is not suggested:\n%s", errs)
 	}
@@ -137,7 +135,7 @@ func TestThresholdsOfCompare(t *testing.T) {
 		"faster":         {[]string{slow, old, "--threshold", regression}, exit.OK},
 		"unknown system": {[]string{old, slow, "--threshold", "latency_p50(etcd) < 1s"}, exit.Invalid},
 		"one run":        {[]string{old, "--by", "system", "--threshold", regression}, exit.Usage},
-		"inverted":       {[]string{old, slow, "--fail-on", "response_p50 > 1ms"}, exit.OK},
+		"inverted":       {[]string{old, slow, "--threshold", "response_p50 > 1ms"}, exit.OK},
 	} {
 		_, errs := exitsWith(t, c.code, append([]string{"compare"}, c.args...)...)
 		messages.Check(t, name, golden.Words(errs))

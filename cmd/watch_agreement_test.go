@@ -37,7 +37,7 @@ func watchGivesOneAnswer(t *testing.T) *watchRecord {
 		}
 		return http.StatusOK
 	})
-	p := startWatch(t, "--http", s.URL, "--least", "300ms", "--fail-on", "gaps 0")
+	p := startWatch(t, "--http", s.URL, "--least", "300ms", "--threshold", "any_outages = 0")
 	s.awaitRequests(t, 110)
 	f := p.inject(t, s.outage(700*time.Millisecond))
 	if code := p.interrupt(t); code != exit.Breached {

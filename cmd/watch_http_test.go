@@ -64,7 +64,7 @@ func TestWatchHTTP(t *testing.T) {
 
 func TestAccuracyWatchHTTP(t *testing.T) {
 	testenv.Accuracy(t)
-	r := watchHTTP(t, "--fail-on", "gaps 5", "--threshold", "gap_max < 5s")
+	r := watchHTTP(t, "--threshold", "any_outages <= 5", "--threshold", "gap_max < 5s")
 	if got := r.outages(t); r.Gaps.Max > 1000 || got[0].length() < 600*time.Millisecond {
 		t.Errorf("outages %v, want the first and the longest to last 600 to 1000 ms for a fault of 700 ms", got)
 	}

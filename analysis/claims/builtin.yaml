@@ -4,7 +4,7 @@
 #   claims:
 #     - claim: our failover takes under 5 s
 #       scenario: my.yaml
-#       holds: write_downtime < 5s
+#       holds: median(write_downtime) < 5s
 claims:
   - claim: the fault tolerance of Paxos and of Raft is f = n/(2n−1)
     source: articles on high availability
@@ -27,22 +27,22 @@ claims:
     parts:
       - statement: Read as a number of nodes, f is less than one, so three nodes do not survive one failure.
         holds:
-          - outcome(paxos, nodes=3, fault=kill(with-leader(1))) = out until healed
-          - outcome(etcdraft, nodes=3, fault=kill(with-leader(1))) = out until healed
+          - median(outcome(paxos, nodes=3, fault=kill(with-leader(1)))) = out until healed
+          - median(outcome(etcdraft, nodes=3, fault=kill(with-leader(1)))) = out until healed
       - statement: Read as a fraction of the nodes and rounded down, f is exactly one of three and two of five.
         holds:
-          - outcome(paxos, nodes=3, fault=kill(with-leader(1))) = recovered
-          - outcome(paxos, nodes=3, fault=kill(with-leader(2))) = out until healed
-          - outcome(paxos, nodes=5, fault=kill(with-leader(2))) = recovered
-          - outcome(paxos, nodes=5, fault=kill(with-leader(3))) = out until healed
-          - outcome(etcdraft, nodes=3, fault=kill(with-leader(1))) = recovered
-          - outcome(etcdraft, nodes=3, fault=kill(with-leader(2))) = out until healed
-          - outcome(etcdraft, nodes=5, fault=kill(with-leader(2))) = recovered
-          - outcome(etcdraft, nodes=5, fault=kill(with-leader(3))) = out until healed
+          - median(outcome(paxos, nodes=3, fault=kill(with-leader(1)))) = recovered
+          - median(outcome(paxos, nodes=3, fault=kill(with-leader(2)))) = out until healed
+          - median(outcome(paxos, nodes=5, fault=kill(with-leader(2)))) = recovered
+          - median(outcome(paxos, nodes=5, fault=kill(with-leader(3)))) = out until healed
+          - median(outcome(etcdraft, nodes=3, fault=kill(with-leader(1)))) = recovered
+          - median(outcome(etcdraft, nodes=3, fault=kill(with-leader(2)))) = out until healed
+          - median(outcome(etcdraft, nodes=5, fault=kill(with-leader(2)))) = recovered
+          - median(outcome(etcdraft, nodes=5, fault=kill(with-leader(3)))) = out until healed
       - statement: Read as a fraction of the nodes, f is two of four.
         holds:
-          - outcome(paxos, nodes=4, fault=kill(with-leader(2))) = recovered
-          - outcome(etcdraft, nodes=4, fault=kill(with-leader(2))) = recovered
+          - median(outcome(paxos, nodes=4, fault=kill(with-leader(2)))) = recovered
+          - median(outcome(etcdraft, nodes=4, fault=kill(with-leader(2)))) = recovered
 
   - claim: the consistency of a transaction over n participants under 2PC or 3PC is T = n/(2n−1)
     source: articles on high availability
@@ -84,10 +84,10 @@ claims:
           load: {rate: 200, abandon: 1s}
           workload: {name: ycsb-a, keys: 100, reads: 0}
           probes: {rate: 20}
-        holds: response_p50(paxos) < 90% of response_p50(etcdraft)
+        holds: median(response_p50(paxos)) < 90% of median(response_p50(etcdraft))
       - statement: Paxos acknowledges a write in less than 90% of the time that HashiCorp's Raft takes.
         scenario: *writes
-        holds: response_p50(paxos) < 90% of response_p50(hashiraft)
+        holds: median(response_p50(paxos)) < 90% of median(response_p50(hashiraft))
       - statement: After a leader failure with equal timeouts, the downtime of each Raft library is less than 90% of the downtime of Paxos.
         scenario:
           name: failover
@@ -102,13 +102,13 @@ claims:
           faults:
             - {at: 5s, for: 3s, fault: kill(leader), episodes: 100, recover: 10s, rest: 500ms}
         holds:
-          - out(etcdraft) < 90% of out(paxos)
-          - out(hashiraft) < 90% of out(paxos)
+          - median(out(etcdraft)) < 90% of median(out(paxos))
+          - median(out(hashiraft)) < 90% of median(out(paxos))
       - statement: With five nodes, Paxos survives two failures and Raft survives three.
         scenario: *crashes
         holds:
-          - outcome(paxos, nodes=5, fault=kill(with-leader(2))) = recovered
-          - outcome(etcdraft, nodes=5, fault=kill(with-leader(3))) = recovered
+          - median(outcome(paxos, nodes=5, fault=kill(with-leader(2)))) = recovered
+          - median(outcome(etcdraft, nodes=5, fault=kill(with-leader(3)))) = recovered
       - statement: Raft recovers whenever Paxos does, even if the only node that reaches a majority has a stale log.
         scenario:
           name: constrained
@@ -123,8 +123,8 @@ claims:
           faults:
             - {at: 5s, for: 20s, fault: "constrained(follower, 250ms)", episodes: 8, recover: 15s, rest: 500ms}
         holds:
-          - outcome(paxos) = recovered
-          - outcome(etcdraft) = recovered
+          - median(outcome(paxos)) = recovered
+          - median(outcome(etcdraft)) = recovered
 
   - claim: choose 2PC for stronger consistency, 3PC for higher performance and availability
     source: articles on high availability
@@ -145,11 +145,11 @@ claims:
           load: {rate: 50}
           workload: {name: bank, accounts: 120, reads: 1%}
           probes: {rate: 10}
-        holds: response_p50(3pc) < response_p50(2pc)
+        holds: median(response_p50(3pc)) < median(response_p50(2pc))
       - statement: When the coordinator dies for 4 s, participants are in doubt for a shorter time with 3PC.
-        holds: in_doubt(3pc, fault=at(voted, kill(coordinator))) < in_doubt(2pc, fault=at(voted, kill(coordinator)))
+        holds: median(in_doubt(3pc, fault=at(voted, kill(coordinator)))) < median(in_doubt(2pc, fault=at(voted, kill(coordinator))))
       - statement: As a result, at least 5% more transactions succeed.
-        holds: success_ratio(3pc, fault=at(voted, kill(coordinator))) > 105% of success_ratio(2pc, fault=at(voted, kill(coordinator)))
+        holds: median(success_ratio(3pc, fault=at(voted, kill(coordinator)))) > 105% of median(success_ratio(2pc, fault=at(voted, kill(coordinator))))
 
   - claim: consistency and availability contradict each other, and one picks a balance
     source: articles on high availability
@@ -168,8 +168,8 @@ claims:
           faults:
             - {at: 20s, for: 15s, fault: partition(with-leader(2) | rest)}
         holds:
-          - success_ratio(paxos) < 95% of success_ratio(paxos-local-reads)
-          - stale_max(paxos-local-reads) > 1s
+          - median(success_ratio(paxos)) < 95% of median(success_ratio(paxos-local-reads))
+          - median(stale_max(paxos-local-reads)) > 1s
       - statement: Without a partition, allowing stale reads also makes at least 0.1% more operations succeed.
         scenario:
           name: calm
@@ -181,7 +181,7 @@ claims:
           load: {rate: 200, abandon: 1s}
           workload: {name: ycsb-a, keys: 100}
           probes: {rate: 20}
-        holds: success_ratio(paxos) < 99.9% of success_ratio(paxos-local-reads)
+        holds: median(success_ratio(paxos)) < 99.9% of median(success_ratio(paxos-local-reads))
 
   - claim: load balancing (round-robin, random, weighted) raises performance and availability
     source: articles on high availability
@@ -203,19 +203,19 @@ claims:
     parts:
       - statement: When a node fails, more operations succeed than if all are sent to that node.
         holds:
-          - success_ratio(policy=round-robin) > success_ratio(policy=pinned(n1))
-          - success_ratio(policy=random) > success_ratio(policy=pinned(n1))
-          - success_ratio(policy=weighted(n1=1, n2=2, n3=2)) > success_ratio(policy=pinned(n1))
+          - median(success_ratio(policy=round-robin)) > median(success_ratio(policy=pinned(n1)))
+          - median(success_ratio(policy=random)) > median(success_ratio(policy=pinned(n1)))
+          - median(success_ratio(policy=weighted(n1=1, n2=2, n3=2))) > median(success_ratio(policy=pinned(n1)))
       - statement: More operations succeed than if all are sent to the current leader.
         holds:
-          - success_ratio(policy=round-robin) > success_ratio(policy=leader)
-          - success_ratio(policy=random) > success_ratio(policy=leader)
-          - success_ratio(policy=weighted(n1=1, n2=2, n3=2)) > success_ratio(policy=leader)
+          - median(success_ratio(policy=round-robin)) > median(success_ratio(policy=leader))
+          - median(success_ratio(policy=random)) > median(success_ratio(policy=leader))
+          - median(success_ratio(policy=weighted(n1=1, n2=2, n3=2))) > median(success_ratio(policy=leader))
       - statement: Write latency is lower than if all writes are sent to the leader.
         holds:
-          - response_p50(policy=round-robin) < response_p50(policy=leader)
-          - response_p50(policy=random) < response_p50(policy=leader)
-          - response_p50(policy=weighted(n1=1, n2=2, n3=2)) < response_p50(policy=leader)
+          - median(response_p50(policy=round-robin)) < median(response_p50(policy=leader))
+          - median(response_p50(policy=random)) < median(response_p50(policy=leader))
+          - median(response_p50(policy=weighted(n1=1, n2=2, n3=2))) < median(response_p50(policy=leader))
 
   - claim: redundancy, replication and checkpoints let a system recover by itself, and so raise availability
     source: articles on high availability
@@ -223,13 +223,13 @@ claims:
     parts:
       - statement: Three replicas recover by themselves from a failure that stops a single server until it is repaired.
         holds:
-          - outcome(single, fault=kill(with-leader(1))) = out until healed
-          - outcome(paxos, nodes=3, fault=kill(with-leader(1))) = recovered
-          - outcome(etcdraft, nodes=3, fault=kill(with-leader(1))) = recovered
+          - median(outcome(single, fault=kill(with-leader(1)))) = out until healed
+          - median(outcome(paxos, nodes=3, fault=kill(with-leader(1)))) = recovered
+          - median(outcome(etcdraft, nodes=3, fault=kill(with-leader(1)))) = recovered
       - statement: They also recover by themselves from the loss of a majority.
         holds:
-          - outcome(paxos, nodes=3, fault=kill(with-leader(2))) = recovered
-          - outcome(etcdraft, nodes=3, fault=kill(with-leader(2))) = recovered
+          - median(outcome(paxos, nodes=3, fault=kill(with-leader(2)))) = recovered
+          - median(outcome(etcdraft, nodes=3, fault=kill(with-leader(2)))) = recovered
       - statement: Checkpoints shorten the downtime of a replicated system by at least 10%.
         scenario:
           name: checkpoints
@@ -245,4 +245,4 @@ claims:
           probes: {rate: 20}
           faults:
             - {at: 5s, for: 3s, fault: kill(leader), episodes: 200, recover: 10s, rest: 500ms}
-        holds: out(snapshot_every=100) < 90% of out(snapshot_every=1000000)
+        holds: median(out(snapshot_every=100)) < 90% of median(out(snapshot_every=1000000))

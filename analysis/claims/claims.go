@@ -1,8 +1,8 @@
 // Package claims tests statements such as "our failover takes under 5 s" against measurements. Each part
-// of a [Claim] is a set of thresholds ([compare.Limit]) on the metrics of a run, which that run can
+// of a [Claim] is a set of thresholds on the metrics of a run, which that run can
 // refute.
 //
-// A [File] holds claims and the scenarios that test them. [Judge] assigns the verdicts.
+// A [File] holds claims and the scenarios that test them. [Report.Judge] assigns the verdicts.
 //
 // This package is an implementation detail of nines.
 package claims
@@ -12,6 +12,9 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/compare"
+	"nines/analysis/stored"
+	"nines/analysis/threshold"
+	"nines/results"
 )
 
 // A Claim is an assertion about a system, split into testable parts.
@@ -24,9 +27,9 @@ type Claim struct {
 
 // A Part of a claim is a statement that can be refuted.
 type Part struct {
-	Statement string          `json:"statement"`
-	Run       string          `json:"run"` // directory of the run that tests it
-	Holds     []compare.Limit `json:"holds"`
+	Statement string   `json:"statement"`
+	Run       string   `json:"run"`   // directory of the run that tests it
+	Holds     []string `json:"holds"` // thresholds
 
 	Verdict Verdict             `json:"verdict,omitempty"`
 	Found   []compare.Judgement `json:"found,omitempty"`
@@ -40,6 +43,13 @@ type Report struct {
 	Claims     []Claim `json:"claims"`
 	// AcceptPartialView means that claims on downtime are judged by the shards that were probed.
 	AcceptPartialView bool `json:"accept_partial_view,omitempty"`
+	// Thresholds is false in older files, whose conditions [stored.AsThresholds] migrates.
+	Thresholds bool `json:"thresholds,omitempty"`
+}
+
+// NewReport returns the claims of a file, without verdicts.
+func NewReport(file string, all []Claim, acceptPartialView bool) *Report {
+	return &Report{Schema: results.Schema, File: file, Claims: all, AcceptPartialView: acceptPartialView, Thresholds: true}
 }
 
 // A Verdict is the outcome of testing a statement.
@@ -65,11 +75,15 @@ func worst(all []Verdict) Verdict {
 }
 
 // Judge fills in the verdicts. runs maps each run's directory to its trials.
-func Judge(all []Claim, runs map[string][]analysis.Summary) {
+func (r *Report) Judge(runs map[string][]analysis.Summary) {
+	all := r.Claims
 	for i := range all {
 		var parts []Verdict
 		for j := range all[i].Parts {
 			p := &all[i].Parts[j]
+			if !r.Thresholds {
+				p.Holds = stored.AsThresholds(p.Holds, runs[p.Run])
+			}
 			p.judge(runs[p.Run])
 			parts = append(parts, p.Verdict)
 		}
@@ -77,14 +91,15 @@ func Judge(all []Claim, runs map[string][]analysis.Summary) {
 			all[i].Verdict = Partly
 		}
 	}
+	r.Thresholds = true
 }
 
 // judge checks the trials against each threshold, which must hold for every system that it applies to.
 func (p *Part) judge(trials []analysis.Summary) {
 	p.Found = nil
 	var verdicts []Verdict
-	for _, l := range p.Holds {
-		for _, j := range l.Judge(trials) {
+	for _, text := range p.Holds {
+		for _, j := range evaluate(text, trials) {
 			p.Found = append(p.Found, j)
 			switch {
 			case !j.Sure:
@@ -95,4 +110,20 @@ func (p *Part) judge(trials []analysis.Summary) {
 		}
 	}
 	p.Verdict = worst(verdicts)
+}
+
+// evaluate returns the results of one threshold.
+func evaluate(text string, trials []analysis.Summary) (all []compare.Judgement) {
+	t, err := threshold.ParseRecorded(text)
+	if err != nil {
+		return []compare.Judgement{{Condition: text, Outcome: compare.Unjudged, Why: err.Error()}}
+	}
+	for _, r := range t.Evaluate(trials, nil) {
+		j := compare.JudgementOf(r)
+		if t.Left.Numeric() {
+			j.Figure = string(t.Left.Metric.ID)
+		}
+		all = append(all, j)
+	}
+	return all
 }

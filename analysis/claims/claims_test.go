@@ -14,7 +14,7 @@ import (
 	"nines/results"
 )
 
-// The built-in claims are complete, and their thresholds select only what their scenarios run.
+// The built-in claims are complete.
 func TestBuiltin(t *testing.T) {
 	f, err := Parse(BuiltinName, BuiltinText(), assembly.Catalog())
 	if err != nil {
@@ -25,19 +25,8 @@ func TestBuiltin(t *testing.T) {
 	}
 	for _, c := range f.Claims {
 		for _, p := range c.Parts {
-			i := slices.IndexFunc(f.Experiments, func(e Experiment) bool { return e.Run == p.Run })
-			if i < 0 {
+			if !slices.ContainsFunc(f.Experiments, func(e Experiment) bool { return e.Run == p.Run }) {
 				t.Errorf("%s: there is no run %q", p.Statement, p.Run)
-				continue
-			}
-			var planned []results.Facts
-			for _, trial := range assembly.List(f.Experiments[i].Scenario) {
-				planned = append(planned, results.Facts{System: trial.Label, Variant: trial.Variant})
-			}
-			for _, l := range p.Holds {
-				if err := l.Fits(planned); err != nil {
-					t.Errorf("%s: %v", p.Statement, err)
-				}
 			}
 		}
 	}
@@ -69,8 +58,8 @@ func TestParse(t *testing.T) {
 		got = append(got, fmt.Sprintf("%s %d times", e.Run, e.Scenario.Repeat))
 	}
 	want := []string{
-		"our failover takes under 5 s: [gap_max_ms < 5000ms] in mine",
-		"a: [out_ms < 5000ms verdict = ok] in mine", "b: [outcome(paxos) = recovered] in perseus-2018", "c: [gap_max_ms < 1000ms] in mine-2",
+		"our failover takes under 5 s: [gap_max < 5s] in mine",
+		"a: [out < 5s verdict = ok] in mine", "b: [outcome(paxos) = recovered] in perseus-2018", "c: [gap_max < 1s] in mine-2",
 		"mine 6 times", "perseus-2018 1 times", "mine-2 9 times",
 	}
 	if !slices.Equal(got, want) {
@@ -90,6 +79,7 @@ func TestParseErrors(t *testing.T) {
 		"claims: [{claim: x, holds: gaps < 1}]":                                         "my.yaml:1:10",
 		"claims: [{claim: x, scenario: steady}]":                                        "my.yaml:1:10",
 		"claims: [{claim: x, scenario: steady, holds: gap < 1}]":                        "my.yaml:1:46",
+		"claims: [{claim: x, scenario: steady, holds: gaps <= baseline}]":               "my.yaml:1:46",
 		"claims: [{claim: x, scenario: stedy, holds: gaps < 1}]":                        "my.yaml:1:31",
 		"claims: [{claim: x, scenario: none.yaml, holds: gaps < 1}]":                    "my.yaml:1:31",
 		"claims: [{claim: x, scenario: {systems: [paxo]}, holds: gaps < 1}]":            "my.yaml:1:42",
@@ -129,15 +119,33 @@ func TestJudge(t *testing.T) {
 	} {
 		var text strings.Builder
 		for _, run := range c.parts {
-			fmt.Fprintf(&text, `,{"statement": "x", "run": %q, "holds": ["gap_max < 10ms"]}`, run)
+			fmt.Fprintf(&text, `,{"statement": "x", "run": %q, "holds": ["median(gap_max) < 10ms"]}`, run)
 		}
 		var all []Claim
 		if err := json.Unmarshal([]byte(`[{"claim": "x", "parts": [`+text.String()[1:]+`]}]`), &all); err != nil {
 			t.Fatal(err)
 		}
-		Judge(all, runs)
+		NewReport("", all, false).Judge(runs)
 		if all[0].Verdict != c.want || len(all[0].Parts[0].Found) == 0 {
 			t.Errorf("%v: %+v, want %s", c.parts, all[0], c.want)
+		}
+	}
+}
+
+// A bound applies to every sample, except in the files of earlier releases.
+func TestStoredClaimsKeepTheirVerdicts(t *testing.T) {
+	runs := map[string][]analysis.Summary{"r": trials("a", 1, 2, 3, 4, 5, 6, 7, 8, 20)}
+	for head, want := range map[string]Verdict{`"schema": 1`: Supported, `"schema": 1, "thresholds": true`: Refuted} {
+		data := []byte(`{` + head + `, "claims": [{"claim": "x", "parts": [{"run": "r", "holds": ["gap_max_ms < 10ms"]}]}]}`)
+		for range 2 { // each report writes the file again
+			var r Report
+			if err := json.Unmarshal(data, &r); err != nil {
+				t.Fatal(err)
+			}
+			if r.Judge(runs); r.Claims[0].Verdict != want {
+				t.Errorf("%s: got %+v, want %s", data, r.Claims[0], want)
+			}
+			data, _ = json.Marshal(r)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/analysis/compare"
+	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
@@ -90,8 +90,9 @@ type decoder struct {
 
 // A scenarioUse is a scenario as named in the file, with the parts that it tests.
 type scenarioUse struct {
-	at    *yaml.Node
-	parts []partIndex
+	at         *yaml.Node
+	parts      []partIndex
+	thresholds []threshold.Threshold // of all those parts
 }
 
 // A partIndex locates a part in the file.
@@ -111,6 +112,7 @@ func (d *decoder) list(n *yaml.Node, what string) (items []*yaml.Node) {
 // A partNode is a part with the YAML nodes that it came from.
 type partNode struct {
 	at, scenario *yaml.Node
+	thresholds   []threshold.Threshold
 	Part
 }
 
@@ -164,16 +166,18 @@ func (d *decoder) part(p *partNode, k, v *yaml.Node, others ...string) {
 	case "scenario":
 		p.scenario = v
 	case "holds":
-		limits := []*yaml.Node{v}
+		nodes := []*yaml.Node{v}
 		if v.Kind == yaml.SequenceNode {
-			limits = d.list(v, "holds")
+			nodes = d.list(v, "holds")
 		}
-		for _, n := range limits {
-			l, err := compare.ParseLimit(d.Text(n))
+		for _, n := range nodes {
+			t, err := threshold.Parse(d.Text(n))
 			if err != nil {
-				d.Failf(n, "%w", err)
+				d.Failf(n, "threshold %w", err)
+			} else if t.Baseline {
+				d.Failf(n, "threshold %q: a claim has no baseline, so name the other system, as in latency_p99(a) < latency_p99(b)", t)
 			}
-			p.Holds = append(p.Holds, l)
+			p.Holds, p.thresholds = append(p.Holds, t.String()), append(p.thresholds, t)
 		}
 	default:
 		d.Failf(k, "%w", bench.UnknownName("field", k.Value, append(others, "statement", "scenario", "holds")))
@@ -199,6 +203,7 @@ func (d *decoder) check(p *partNode, at partIndex) {
 			i, d.uses = len(d.uses), append(d.uses, &scenarioUse{at: p.scenario})
 		}
 		d.uses[i].parts = append(d.uses[i].parts, at)
+		d.uses[i].thresholds = append(d.uses[i].thresholds, p.thresholds...)
 	}
 }
 
@@ -207,7 +212,7 @@ func (d *decoder) scenarios() (all []Experiment) {
 	for _, t := range d.uses {
 		s, err := d.scenario(t.at)
 		if err == nil {
-			if least := d.repeats(t, s); s.Repeat < least {
+			if least := t.repeats(s); s.Repeat < least {
 				s, err = d.scenario(t.at, scenario.Set{Path: "repeat", Value: strconv.Itoa(least)})
 			}
 		}
@@ -247,11 +252,9 @@ func (d *decoder) scenario(at *yaml.Node, sets ...scenario.Set) (*scenario.Scena
 }
 
 // repeats returns the minimum number of trials that can decide every part.
-func (d *decoder) repeats(t *scenarioUse, s *scenario.Scenario) (n int) {
-	for _, p := range t.parts {
-		for _, l := range d.claims[p.claim].Parts[p.part].Holds {
-			n = max(n, l.Needs(occurrences(s)))
-		}
+func (t *scenarioUse) repeats(s *scenario.Scenario) (n int) {
+	for _, one := range t.thresholds {
+		n = max(n, one.Repeats(occurrences(s)))
 	}
 	return n
 }

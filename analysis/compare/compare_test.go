@@ -316,10 +316,6 @@ func TestSystemThatMissedAFaultIsNotCompared(t *testing.T) {
 			r.Trials = append(r.Trials, NewTrial(s, nil))
 		}
 	}
-	condition, err := ParseCondition("throughput -1%")
-	if err != nil {
-		t.Fatal(err)
-	}
 	c, err := BySystem(r, "single")
 	if err != nil {
 		t.Fatal(err)
@@ -332,7 +328,7 @@ func TestSystemThatMissedAFaultIsNotCompared(t *testing.T) {
 			t.Errorf("%s: %+v, spared %q", c.Pairs[i].Name, row, c.Pairs[i].Spared)
 		}
 	}
-	if j := condition.Judge(&c); j[0].Outcome != Unjudged || !strings.Contains(j[0].Why, "isolate(leader)") {
+	if j := judge(t, "throughput >= baseline - 1%", &c); j.Outcome != Unjudged || !strings.Contains(j.Why, "isolate(leader)") {
 		t.Errorf("%+v", j)
 	}
 	if c, err = BySystem(r, ""); err != nil { // the baseline is the first system that experienced all faults

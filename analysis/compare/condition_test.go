@@ -1,14 +1,13 @@
 package compare
 
 import (
-	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"testing"
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/threshold"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
 	"nines/results"
@@ -40,64 +39,19 @@ func TestMetricsAreTheColumns(t *testing.T) {
 	}
 }
 
-func TestParseCondition(t *testing.T) {
-	messages := golden.Open(t)
-	for text, want := range map[string]string{
-		"response_p99 +10%":        "response_p99_ms +10%",
-		"response_p99_ms  + 2.5 %": "response_p99_ms +2.5%",
-		" response_max +5ms ":      "response_max_ms +5ms",
-		"throughput -200":          "throughput_ops_s -200op/s",
-		"throughput -200 op/s":     "throughput_ops_s -200op/s",
-		"success_ratio -0.001":     "success_ratio -0.001",
-		"response_p99 +10 s":       "response_p99_ms +10000ms",
-		"write_downtime +10%":      "write_downtime_ms +10%",
-		"error_rate +0.5pp":        "error_rate +0.005",
-		"gaps +0":                  "gaps +0",
-	} {
-		c, err := ParseCondition(text)
-		if err != nil || c.String() != want {
-			t.Errorf("%q is %q, %v, want %q", text, c, err, want)
-		}
+// judge evaluates a threshold for the only pair of a comparison.
+func judge(t *testing.T, text string, c *Comparison) Judgement {
+	t.Helper()
+	parsed, err := threshold.Parse(text)
+	if err != nil {
+		t.Fatal(err)
 	}
-	for _, text := range []string{
-		"",
-		"response_p99",
-		"response_p99 10%",
-		"response_p99 +x%",
-		"response_p99 +1e3",
-		"response_p99 +NaN",
-		"response_p9 +10%",
-		"nonsense +10%",
-		"system +10%",
-		"response_p99 +10 MB",
-		"verdict +1",
-		"response_p99 -10%",
-		"success_ratio +1%",
-		"gaps +1 ms",
-		"gaps +" + strings.Repeat("9", 400),
-	} {
-		_, err := ParseCondition(text)
-		messages.Error(t, fmt.Sprintf("%.40s", text), err)
+	p := &c.Pairs[0]
+	all := parsed.Compare(p.Name, p.B.all, p.A.all)
+	if len(all) != 1 {
+		t.Fatalf("%s: %+v, want one result", text, all)
 	}
-}
-
-func FuzzParseCondition(f *testing.F) {
-	for _, seed := range []string{"response_p99 +10%", "throughput -200op/s", "gaps +1", "x", "ok + 1 %", "cpu_per_op +3µs"} {
-		f.Add(seed)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		c, err := ParseCondition(text)
-		if err != nil {
-			return
-		}
-		if c.Amount < 0 || math.IsInf(c.Amount, 0) || math.IsNaN(c.Amount) {
-			t.Fatalf("%q has the amount %v", text, c.Amount)
-		}
-		again, err := ParseCondition(c.String())
-		if err != nil || again != c {
-			t.Fatalf("%q reads as %q, and that as %+v, %v", text, c, again, err)
-		}
-	})
+	return JudgementOf(all[0])
 }
 
 func TestJudge(t *testing.T) {
@@ -120,40 +74,35 @@ func TestJudge(t *testing.T) {
 		want      Outcome
 		values    string
 	}{
-		{&many, "throughput -5", Broken, "-13 -7"},
-		{&many, "throughput -6.9", Broken, "-10"},
-		{&reseeded, "throughput -7", Unjudged, "-7"},
-		{&many, "throughput -9.9", Broken, "-10"},
-		{&reseeded, "throughput -9.9", Unjudged, "-10"},
-		{&many, "throughput -10", Kept, "-10"}, // each trial fell by 10 against the one with its seed
-		{&risen, "throughput -5", Kept, "+10"},
-		{&many, "throughput -5%", Broken, ""},
-		{&reseeded, "throughput -8%", Unjudged, "-8.81%"}, // the interval ends at -6.2 %
-		{&many, "dropped +0", Kept, "0"},
-		{&one, "throughput -5", Unjudged, "1 4"},
-		{&one, "throughput -500", Unjudged, "1"},
-		{&three, "throughput -5", Unjudged, "3"},
-		{&one, "in_doubt_txns +1", Unjudged, ""},
+		{&many, "throughput >= baseline - 5/s", Broken, "-13 -7"},
+		{&many, "throughput >= baseline - 6.9/s", Broken, "-10"},
+		{&reseeded, "throughput >= baseline - 7/s", Unjudged, "-7"},
+		{&many, "throughput >= baseline - 9.9/s", Broken, "-10"},
+		{&reseeded, "throughput >= baseline - 9.9/s", Unjudged, "-10"},
+		{&many, "throughput >= baseline - 10/s", Kept, "-10"}, // each trial fell by 10 against the one with its seed
+		{&risen, "throughput >= baseline - 5/s", Kept, "+10"},
+		{&many, "throughput >= baseline - 5%", Broken, ""},
+		{&reseeded, "throughput >= baseline - 8%", Unjudged, "-8.81%"}, // the interval ends at -6.2 %
+		{&many, "dropped <= baseline + 0", Kept, "0"},
+		{&one, "throughput >= baseline - 5/s", Unjudged, "1 4"},
+		{&one, "throughput >= baseline - 500/s", Unjudged, "1"},
+		{&three, "throughput >= baseline - 5/s", Unjudged, "3"},
+		{&one, "in_doubt_txns <= baseline + 1", Unjudged, ""},
 	} {
-		c, err := ParseCondition(x.condition)
-		if err != nil {
-			t.Fatal(err)
-		}
-		j := c.Judge(x.of)
-		if len(j) != 1 || j[0].Outcome != x.want || j[0].Pair != "s" {
+		j := judge(t, x.condition, x.of)
+		if j.Outcome != x.want || j.Pair != "s" {
 			t.Fatalf("%s: %+v, want %s", x.condition, j, x.want)
 		}
-		messagetest.Check(t, messages, x.condition+" "+names[x.of], j[0].Why, x.values)
+		messagetest.Check(t, messages, x.condition+" "+names[x.of], j.Why, x.values)
 	}
 	void := run("new", "s", 110)
 	void.Trials[0].Summary.Valid = false
 	none := compareRuns(t, run("old", "s", 100), void)
-	c, _ := ParseCondition("throughput -8")
-	j := c.Judge(&none)
-	if j[0].Outcome != Unjudged {
+	j := judge(t, "throughput >= baseline - 8/s", &none)
+	if j.Outcome != Unjudged {
 		t.Errorf("without a trial: %+v", j)
 	}
-	messages.Check(t, "without a valid trial", j[0].Why)
+	messages.Check(t, "without a valid trial", j.Why)
 }
 
 func TestInfinityIsWorse(t *testing.T) {
@@ -166,13 +115,13 @@ func TestInfinityIsWorse(t *testing.T) {
 		}
 		return r
 	}
-	c, _ := ParseCondition("response_p99 +10%")
+	const bound = "response_p99 <= baseline + 10%"
 	rises := compareRuns(t, side("old", 5), side("new", math.Inf(1)))
-	if j := c.Judge(&rises); j[0].Outcome != Broken {
+	if j := judge(t, bound, &rises); j.Outcome != Broken {
 		t.Errorf("%+v", j)
 	}
 	same := compareRuns(t, side("old", math.Inf(1)), side("new", math.Inf(1)))
-	if j := c.Judge(&same); j[0].Outcome != Unjudged {
+	if j := judge(t, bound, &same); j.Outcome != Unjudged {
 		t.Errorf("both infinite: %+v", j)
 	}
 }

@@ -7,9 +7,6 @@
 // from the merged histograms of all trials of a side. No histograms are kept for service time and lag,
 // so those percentiles are medians over the trials.
 //
-// A [Condition] bounds how much worse a metric may get between the sides. A [Limit] bounds the metrics
-// of a single run.
-//
 // By default, nines compare tests two sets of metrics, and adjusts each separately. One has the metrics of the run's
 // summary. The other has throughput, response_p50, response_p99, success_ratio, slo_outage_total and cpu_per_op, for
 // --json, --tables and the page. A metric in both sets gets the smaller p-value. If a threshold decided a verdict, the

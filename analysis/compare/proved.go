@@ -1,18 +1,11 @@
 package compare
 
-import "nines/analysis/internal/criterion"
+import "nines/analysis/threshold"
 
-// Adopt makes the rows say what a threshold, or the text of a [Condition], proves about their metric. A threshold
-// tests one metric that was named in advance, and pairs trials by seed, so it can prove a change that the adjusted
-// test of all metrics misses. Adopt reports whether the text is a comparison with the baseline.
-func (c *Comparison) Adopt(threshold string) bool {
-	gate, err := criterion.Parse(threshold, criterion.Threshold)
-	if err != nil {
-		gate, err = criterion.ParseChange(threshold)
-	}
-	if err != nil || !gate.Baseline {
-		return false
-	}
+// Adopt makes the rows say what a comparison with the baseline proves about their metric. A threshold tests one metric
+// that was named in advance, and pairs trials by seed, so it can prove a change that the adjusted test of all metrics
+// misses.
+func (c *Comparison) Adopt(gate threshold.Threshold) {
 	for i := range c.Pairs {
 		p := &c.Pairs[i]
 		for _, result := range gate.Compare(p.Name, p.B.all, p.A.all) {
@@ -24,7 +17,6 @@ func (c *Comparison) Adopt(threshold string) bool {
 			}
 		}
 	}
-	return true
 }
 
 // adopt makes the row say the direction of its change, and keeps the evidence unless its own test says the same.

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"nines/analysis/internal/bounded"
-	"nines/analysis/internal/criterion"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
+	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/results"
 )
@@ -50,8 +50,8 @@ func (c *Comparison) row(m *Metric, a, b *Side, sets testSet) (Row, bool) {
 	if r.varies = !allEqual(x, y); r.Chosen && r.varies && bounded.Testable(len(x), len(y)) {
 		r.P = Number(stats.MannWhitney(x, y))
 	}
-	if criterion.MixesCosts(declared, slices.Concat(a.all, b.all)) {
-		c.note("", "Costs per request are not compared: %s.", criterion.MixedCosts)
+	if threshold.MixesCosts(declared, slices.Concat(a.all, b.all)) {
+		c.note("", "Costs per request are not compared: %s.", threshold.MixedCosts)
 		r.clearComparison()
 	}
 	return r, true

@@ -14,6 +14,7 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/analysis/project"
+	"nines/analysis/threshold"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -72,6 +73,19 @@ func TestComparisonWithFailedPercentile(t *testing.T) {
 	mustNotSay(t, got, "∞")
 }
 
+// judgements evaluates a threshold on run b, with a as its baseline.
+func judgements(t *testing.T, text string, a, b compare.Run) (all []compare.Judgement) {
+	t.Helper()
+	parsed, err := threshold.Parse(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, r := range parsed.Evaluate(b.Summaries(), a.Summaries()) {
+		all = append(all, compare.JudgementOf(r))
+	}
+	return all
+}
+
 func TestComparisonTables(t *testing.T) {
 	a, b := syntheticRun("results/old", 8, 1), syntheticRun("results/new", 8, 1.3)
 	b.Trials[2].Summary.Verdict = analysis.VerdictIllegal
@@ -79,12 +93,8 @@ func TestComparisonTables(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	condition, err := compare.ParseCondition("service_p50 +10%")
-	if err != nil {
-		t.Fatal(err)
-	}
 	var w bytes.Buffer
-	if err := Comparison(&w, &c, condition.Judge(&c), 140); err != nil {
+	if err := Comparison(&w, &c, judgements(t, "service_p50 <= baseline + 10%", a, b), 140); err != nil {
 		t.Fatal(err)
 	}
 	golden.File(t, "testdata/comparison.txt", w.String())

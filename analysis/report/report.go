@@ -27,6 +27,7 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/analysis/project"
+	"nines/analysis/threshold"
 	"nines/results"
 )
 
@@ -158,8 +159,9 @@ func readThresholds(dir string, gaps []results.Gap) ([]results.Threshold, error)
 		return nil, nil
 	}
 	for i := range all.Results {
-		if t := &all.Results[i]; t.Passed && gaps != nil {
-			t.Passed, t.Detail = false, t.Detail+"; the run is incomplete"
+		if r := threshold.ResultOf(all.Results[i]); gaps != nil {
+			r.Doubt("the run is incomplete")
+			all.Results[i] = r.Record()
 		}
 	}
 	return all.Results, err

@@ -263,15 +263,12 @@ func TestOtherSummaries(t *testing.T) {
 	within := calibration.Check{Case: "M/M/1", Figure: "p50", Unit: "ms", Expected: 0.5, Measured: 0.51, Low: 0.4, High: 0.6, Pass: true}
 	compared := func(trials int, slower float64, condition string) func(io.Writer, View) error {
 		return func(w io.Writer, v View) error {
-			c, err := compare.Runs(syntheticRun("results/old", trials, 1), syntheticRun("results/new", trials, slower))
+			a, b := syntheticRun("results/old", trials, 1), syntheticRun("results/new", trials, slower)
+			c, err := compare.Runs(a, b)
 			if err != nil {
 				return err
 			}
-			x, err := compare.ParseCondition(condition)
-			if err != nil {
-				return err
-			}
-			return EndingComparison(w, &c, x.Judge(&c), v)
+			return EndingComparison(w, &c, judgements(t, condition, a, b), v)
 		}
 	}
 	several := singleSystemSearch()
@@ -283,8 +280,8 @@ func TestOtherSummaries(t *testing.T) {
 		"not-calibrated": func(w io.Writer, v View) error {
 			return EndingCalibration(w, calibrationOf(within, calibration.Check{Case: "gaps", Figure: "others", Measured: 2, High: inf}), v)
 		},
-		"slower":     compared(8, 1.3, "service_p50 +10%"),
-		"alike":      compared(3, 1, "throughput -5%"),
+		"slower":     compared(8, 1.3, "service_p50 <= baseline + 10%"),
+		"alike":      compared(3, 1, "throughput >= baseline - 5%"),
 		"knees":      func(w io.Writer, v View) error { return EndingKnees(w, several, nil, v) },
 		"projection": func(w io.Writer, v View) error { return ProjectionEnding(w, projections(t), v) },
 		"series":     func(w io.Writer, v View) error { return EndingSeries(w, series(), v) },

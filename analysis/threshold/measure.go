@@ -4,7 +4,6 @@ import (
 	"math"
 
 	"nines/analysis"
-	"nines/analysis/internal/criterion"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 )
@@ -18,6 +17,6 @@ func Measure(id string, trials []analysis.Summary) (value float64, censored bool
 	if !ok || len(trials) == 0 {
 		return math.NaN(), false
 	}
-	v := view.NewSystem("", criterion.Pointers(trials)).Measure(m)
+	v := view.NewSystem("", pointers(trials)).Measure(m)
 	return v.Estimate, v.Censored
 }

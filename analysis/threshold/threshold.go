@@ -1,133 +1,190 @@
-// Package threshold checks results against conditions such as "write_downtime < 5s" or
-// "latency_p99 < baseline + 10%". docs/thresholds.md has the grammar and what it means.
+// Package threshold parses and evaluates pass/fail conditions on metrics, such as "write_downtime < 5s". It is the one
+// mechanism behind --threshold, the thresholds of a scenario, and claims.
 //
-// This package is an implementation detail of nines. Its API remains compatible.
+//	threshold = term operator (amount | reference) | term "=" words
+//	term      = metric ["(" selectors ")"] | "median(" term ")"
+//	reference = (term | "baseline") [("+" | "-") margin] | percent "of" (term | "baseline")
+//	margin    = amount | "max(" percent "," amount ")"
+//
+// docs/thresholds.md defines what each form means.
+//
+// This package is an implementation detail of nines.
 package threshold
 
 import (
-	"fmt"
+	"math"
+	"slices"
+	"strconv"
 	"strings"
-	"time"
 
-	"nines/analysis"
-	"nines/analysis/internal/criterion"
-	"nines/results"
+	"nines/analysis/internal/bounded"
+	"nines/analysis/internal/metric"
+	"nines/internal/base/humanize"
 )
 
-// A Threshold is a condition that results must meet. Only the Parse functions make a usable one.
+// A Threshold is a condition that the results of a run must meet. [Parse] makes one.
 type Threshold struct {
-	text      string
-	criterion criterion.Criterion
+	text string // as it was written
+
+	Left Term
+	Op   Operator
+
+	// At most one of Words, Right and Baseline is set. If none is, Amount is a constant bound.
+	Words    []string // the accepted values of verdict or outcome
+	Right    *Term    // Left is compared with another metric or system of the same run
+	Baseline bool     // Left is compared with itself in the baseline run
+
+	// Amount is in the metric's unit. In a comparison it is the bound on the difference, which is in
+	// percent of the other side if Percent is set.
+	Amount  float64
+	Percent bool
+	// MinMargin, in the metric's unit, replaces a margin in percent that would be smaller.
+	MinMargin float64
 }
 
-// Parse reads a threshold. It refuses one that is ambiguous, can never hold, or always holds.
-func Parse(text string) (Threshold, error) {
-	c, err := criterion.Parse(text, criterion.Threshold)
-	return checked(text, c, err)
+// An Operator compares a value with a bound.
+type Operator string
+
+// The operators.
+const (
+	Less    Operator = "<"
+	AtMost  Operator = "<="
+	Greater Operator = ">"
+	AtLeast Operator = ">="
+	Equal   Operator = "="
+)
+
+// upper reports whether the operator sets an upper bound.
+func (op Operator) upper() bool { return op == Less || op == AtMost }
+
+// holds reports whether a value meets the threshold's bound.
+func (c *Threshold) holds(x float64) bool {
+	x, bound := rounded(x), rounded(c.Amount)
+	switch c.Op {
+	case Less:
+		return x < bound
+	case AtMost:
+		return x <= bound
+	case Greater:
+		return x > bound
+	case AtLeast:
+		return x >= bound
+	}
+	return x == bound
 }
 
-// ParseFailOn reads the argument of --fail-on, whose bound applies to the median. If outages is not
-// nil, it also reads the forms that only a watch has, such as "longest gap 5s", which apply to what
-// that function returns.
-func ParseFailOn(text string, outages func(*analysis.Summary) (count int, longest, total time.Duration)) (Threshold, error) {
-	c, err := criterion.Parse(text, criterion.Limit)
-	if outages != nil && !criterion.HasOperator(text) {
-		c, err = criterion.ParseWatch(text, outages)
+// judge returns Pass or Fail if the bounds of a value leave no doubt, and otherwise Inconclusive.
+func (c *Threshold) judge(lower, upper float64) Status {
+	inside := rounded(lower) < rounded(c.Amount) && rounded(c.Amount) < rounded(upper)
+	if inside || c.holds(lower) != c.holds(upper) || math.IsNaN(lower) || math.IsNaN(upper) {
+		return Inconclusive
 	}
-	return checked(text, c, err)
+	return statusOf(c.holds(lower))
 }
 
-func checked(text string, c criterion.Criterion, err error) (Threshold, error) {
-	if err == nil {
-		err = c.CheckBound()
+// judgeValue applies a constant bound. An outage below the floor is measured as 0, so no value meets
+// a bound between the two.
+func (c *Threshold) judgeValue(v bounded.Value, floor float64) Status {
+	if c.belowFloor(floor) {
+		v.Upper = max(v.Upper, floor)
 	}
-	if err != nil {
-		return Threshold{}, fmt.Errorf("%q: %w", text, err)
+	return c.judge(v.Lower, v.Upper)
+}
+
+func (c *Threshold) belowFloor(floor float64) bool {
+	return c.constant() && 0 < c.Amount && c.Amount < floor
+}
+
+// rounded removes floating-point error, so that 999 of 1000 equals 99.9%.
+func rounded(x float64) float64 {
+	if y, err := strconv.ParseFloat(strconv.FormatFloat(x, 'g', 12, 64), 64); err == nil {
+		return y
 	}
-	return Threshold{strings.Join(strings.Fields(text), " "), c}, nil
+	return x
+}
+
+// compares reports whether the bound is another measurement.
+func (c *Threshold) compares() bool { return c.Right != nil || c.Baseline }
+
+// constant reports whether the bound is a number.
+func (c *Threshold) constant() bool { return !c.compares() && c.Words == nil }
+
+// Pools reports whether the threshold applies to a median or a comparison, so that further trials could undo a breach.
+// Otherwise each trial or injection must meet the bound by itself.
+func (c *Threshold) Pools() bool { return c.compares() || c.Left.Median }
+
+func (c *Threshold) terms() []*Term {
+	if c.Right == nil {
+		return []*Term{&c.Left}
+	}
+	return []*Term{&c.Left, c.Right}
+}
+
+// A Term is a metric of the systems that its selectors match.
+type Term struct {
+	Metric       metric.Metric
+	Selectors    []Selector
+	Median       bool
+	PerInjection bool // a sample is one fault injection, not one trial
+}
+
+// The metrics whose values are words.
+const (
+	verdict metric.ID = "verdict"
+	outcome metric.ID = "outcome"
+)
+
+// Numeric reports whether the term's values are numbers.
+func (t *Term) Numeric() bool { return t.Metric.ID != verdict && t.Metric.ID != outcome }
+
+func (t *Term) selects(name string) bool {
+	return slices.ContainsFunc(t.Selectors, func(s Selector) bool { return s.Name == name })
+}
+
+// String writes the term as in a threshold.
+func (t *Term) String() string {
+	text := t.Metric.ID.Short()
+	if len(t.Selectors) > 0 {
+		var parts []string
+		for _, s := range t.Selectors {
+			parts = append(parts, s.String())
+		}
+		text += "(" + strings.Join(parts, ", ") + ")"
+	}
+	if t.Median {
+		return "median(" + text + ")"
+	}
+	return text
 }
 
 // String is the threshold as it was written.
-func (t Threshold) String() string { return t.text }
+func (c Threshold) String() string { return c.text }
 
-// UsesBaseline reports whether the threshold compares with a baseline run.
-func (t Threshold) UsesBaseline() bool { return t.criterion.Baseline }
-
-// Pools reports whether the threshold applies to a median or a comparison, so that further trials could undo a breach.
-func (t Threshold) Pools() bool { return !t.criterion.EverySample() }
-
-// Inverse returns the threshold that was probably meant by one that states the bad case,
-// such as "gap_max > 500ms". For any other threshold it returns "".
-func (t Threshold) Inverse() string { return t.criterion.Inverse() }
-
-// Warnings returns the likely mistakes in a threshold or, if failOn is set, in any form of --fail-on. They
-// are those that its syntax accepts. Each continues a sentence that starts with the condition. trials may be nil.
-func Warnings(text string, failOn bool, trials []PlannedTrial) []string {
-	return criterion.Warnings(text, failOn, convert(trials))
-}
-
-// A PlannedTrial is what is known about a trial before it runs.
-// If its Facts have an Adapter, they must also have Host, Virtual, Guarantees, Shards, Route and Txns.
-type PlannedTrial struct {
-	Facts      results.Facts // System, Variant, Duration, Probe, Once, Object, and Rate if it is constant
-	Faults     []string      // as written in the schedule
-	Injections int           // upper bound on the number of injections
-	Marks      bool          // faults are named while the trial runs, as in a watch
-	ReadOnly   bool          // the trial's probes only read
-	NoReads    bool          // the workload has no reads outside transactions
-	NoWrites   bool          // the workload has no writes outside transactions
-}
-
-// ErrNoMatch is wrapped by the error of [Threshold.Check] if the threshold selects a system, a fault
-// or a matrix value that no trial has.
-var ErrNoMatch = criterion.ErrNoMatch
-
-// Check returns an error if the planned trials cannot pass the threshold.
-func (t Threshold) Check(trials []PlannedTrial) error {
-	return t.wrap(t.criterion.Check(convert(trials)))
-}
-
-// CheckBaseline returns an error if a baseline lacks what the planned trials are to be compared with.
-func (t Threshold) CheckBaseline(trials []PlannedTrial, baseline []analysis.Summary) error {
-	return t.wrap(t.criterion.CheckBaseline(convert(trials), criterion.Pointers(baseline)))
-}
-
-func (t Threshold) wrap(err error) error {
-	if err != nil {
-		return fmt.Errorf("%q: %w", t.text, err)
+// Canonical writes the threshold from its fields, in a form that [Parse] reads back.
+func (c *Threshold) Canonical() string {
+	text := c.Left.String() + " " + string(c.Op) + " "
+	unit, other := c.Left.Metric.Unit, baseline
+	if c.Right != nil {
+		other = c.Right.String()
 	}
-	return nil
-}
-
-func convert(trials []PlannedTrial) (all []criterion.PlannedTrial) {
-	for _, p := range trials {
-		all = append(all, criterion.PlannedTrial(p))
+	sign := " + "
+	if c.Amount < 0 {
+		sign = " - "
 	}
-	return all
-}
-
-// A Result is how one system, or one pair of systems, did against a threshold.
-type Result struct {
-	Subject string // the system, with its matrix values and perhaps a fault
-	Status  Status
-	Detail  string // the measured value, or why there is none; its wording may change
-	Safety  bool   // the metric measures wrong results, such as lost writes, and not speed or availability
-}
-
-// Status is the outcome of a threshold.
-type Status int
-
-// The possible values of [Status]. An inconclusive threshold does not count as passed.
-const (
-	Inconclusive = Status(criterion.Inconclusive)
-	Pass         = Status(criterion.Pass)
-	Fail         = Status(criterion.Fail)
-)
-
-// Evaluate returns at least one result. The baseline may be nil unless the threshold uses it.
-func (t Threshold) Evaluate(trials, baseline []analysis.Summary) (all []Result) {
-	for _, r := range t.criterion.Evaluate(criterion.Pointers(trials), criterion.Pointers(baseline)) {
-		all = append(all, Result{r.Subject, Status(r.Status), r.Detail, t.criterion.Left.Metric.Safety})
+	switch size := math.Abs(c.Amount); {
+	case c.Words != nil:
+		return text + humanize.Either(c.Words)
+	case !c.compares():
+		return text + formatAmount(c.Amount, unit)
+	case c.Amount == 0:
+		return text + other
+	case c.MinMargin > 0:
+		return text + other + sign + "max(" + digits(size) + "%, " + formatMargin(c.MinMargin, unit) + ")"
+	case c.Percent && unit == metric.Ratio:
+		return text + digits(100+c.Amount) + "% of " + other
+	case c.Percent:
+		return text + other + sign + digits(size) + "%"
+	default:
+		return text + other + sign + formatMargin(size, unit)
 	}
-	return all
 }

@@ -11,7 +11,7 @@ claims:
       probes: &probes {rate: 10}
       faults:
         - {at: 5s, for: 8s, hold: 1s, fault: crash(leader), episodes: 40, recover: 20s, rest: 2s}
-    holds: write_downtime(etcdraft) < write_downtime(hashiraft)
+    holds: median(write_downtime(etcdraft)) < median(write_downtime(hashiraft))
 
   - claim: >-
       If the leader's disk stalls, etcd's library replaces the leader only with synchronous storage writes (async: false),
@@ -27,9 +27,9 @@ claims:
       faults:
         - {at: 5s, for: 10s, fault: stall(leader), episodes: 8, recover: 20s, rest: 2s}
     holds:
-      - outcome(sync) = recovered
-      - write_downtime(async) > 9s
-      - write_downtime(hashiraft) > 9s
+      - median(outcome(sync)) = recovered
+      - median(write_downtime(async)) > 9s
+      - median(write_downtime(hashiraft)) > 9s
 
   - claim: Turn on both pre-vote and CheckQuorum in Raft, or a leader that can send but not receive causes a longer outage.
     scenario:
@@ -47,10 +47,10 @@ claims:
       faults:
         - {at: 5s, for: 10s, fault: one-way(rest -> leader), episodes: 12, recover: 20s, rest: 2s}
     holds:
-      - outcome(both) = recovered
-      - write_downtime(neither) > 9s
-      - write_downtime(prevote) > 9s
-      - write_downtime(checkquorum) > write_downtime(both)
+      - median(outcome(both)) = recovered
+      - median(write_downtime(neither)) > 9s
+      - median(write_downtime(prevote)) > 9s
+      - median(write_downtime(checkquorum)) > median(write_downtime(both))
 
   - claim: >-
       Even with both, Raft stops if the only node that reaches a majority has a stale log, whereas our Multi-Paxos and Omni-Paxos recover.
@@ -66,11 +66,11 @@ claims:
       faults:
         - {at: 5s, for: 10s, fault: "constrained(follower, 0.5T)", episodes: 8, recover: 20s, rest: 2s}
     holds:
-      - write_downtime(raft) > 9s
-      - write_downtime(etcdraft) > 9s
-      - write_downtime(hashiraft) > 9s
-      - outcome(paxos) = recovered
-      - outcome(omnipaxos) = recovered
+      - median(write_downtime(raft)) > 9s
+      - median(write_downtime(etcdraft)) > 9s
+      - median(write_downtime(hashiraft)) > 9s
+      - median(outcome(paxos)) = recovered
+      - median(outcome(omnipaxos)) = recovered
 
   - claim: >-
       EPaxos needs no failover when a node crashes, but writes to a contended key wait about an election timeout for the commands that
@@ -87,7 +87,7 @@ claims:
           probes: *probes
           faults:
             - {at: 5s, for: 5s, fault: crash(n1), episodes: 8, recover: 20s, rest: 2s}
-        holds: write_downtime < 500ms
+        holds: median(write_downtime) < 500ms
       - statement: A contended key waits about an election timeout, which is 1 s.
         scenario:
           name: contended
@@ -100,8 +100,8 @@ claims:
           faults:
             - {at: 5s, for: 3s, fault: crash(follower), episodes: 24, recover: 20s, rest: 2s}
         holds:
-          - write_downtime > 800ms
-          - write_downtime < 2s
+          - median(write_downtime) > 800ms
+          - median(write_downtime) < 2s
       - statement: Conflicts raise the latency.
         scenario:
           name: conflicts
@@ -114,7 +114,7 @@ claims:
           load: {rate: 100, policy: round-robin}
           workload: {name: ycsb-a, reads: 0, keys: 20000, distribution: uniform, preload: off}
           probes: {rate: 0}
-        holds: latency_p50(conflicts=100%) > latency_p50(conflicts=0%)
+        holds: median(latency_p50(conflicts=100%)) > median(latency_p50(conflicts=0%))
 
   - claim: If transactions must stay available, replicate the shards as 2pc-raft does, because plain 2PC waits until a crashed node is back.
     scenario:
@@ -128,8 +128,8 @@ claims:
       faults:
         - {at: 5s, for: 10s, fault: crash(leader), episodes: 8, recover: 20s, rest: 2s}
     holds:
-      - write_downtime(2pc) > 9s
-      - outcome(2pc-raft) = recovered
+      - median(write_downtime(2pc)) > 9s
+      - median(outcome(2pc-raft)) = recovered
 
   - claim: Do not use 3PC if the network can partition, because it then violates atomicity.
     scenario:

@@ -70,8 +70,8 @@ func (known recorder) run(dir string, all []Behavior) compare.Run {
 	return run
 }
 
-// A gate is one condition as a threshold and, if there is such a form, as --fail-on.
-type gate struct{ threshold, failOn string }
+// A gate is the text of a threshold.
+type gate struct{ threshold string }
 
 // gates returns upper limits near the generated values.
 func gates(r *rand.Rand) (all []gate) {
@@ -87,30 +87,19 @@ func gates(r *rand.Rand) (all []gate) {
 	} {
 		margin := r.IntN(150)
 		all = append(all, gate{threshold: m.name + " < " + m.bound},
-			gate{fmt.Sprintf("median(%s) < %s", m.name, m.bound), m.name + " < " + m.bound},
-			gate{fmt.Sprintf("%s <= %d%% of baseline", m.name, 100+margin), fmt.Sprintf("%s +%d%%", m.name, margin)})
+			gate{fmt.Sprintf("median(%s) < %s", m.name, m.bound)},
+			gate{fmt.Sprintf("%s <= %d%% of baseline", m.name, 100+margin)})
 	}
 	return all
 }
 
-// passes evaluates a gate, and checks that both of its forms agree.
+// passes evaluates a gate.
 func (g gate) passes(t *testing.T, baseline, current compare.Run) (bool, string) {
 	parsed, err := threshold.Parse(g.threshold)
 	if err != nil {
 		t.Fatal(err)
 	}
 	got := parsed.Evaluate(current.Summaries(), baseline.Summaries())[0]
-	var other []compare.Judgement
-	if limit, err := compare.ParseLimit(g.failOn); err == nil {
-		other = limit.Judge(current.Summaries())
-	} else if change, err := compare.ParseCondition(g.failOn); err == nil {
-		both, _ := compare.Chosen{}.Runs(baseline, current)
-		other = change.Judge(&both)
-	}
-	want := map[threshold.Status]compare.Outcome{threshold.Pass: compare.Kept, threshold.Fail: compare.Broken, threshold.Inconclusive: compare.Unjudged}[got.Status]
-	if g.failOn != "" && (len(other) != 1 || other[0].Outcome != want) {
-		t.Errorf("%s is %s (%s), but %s is %+v", g.threshold, want, got.Detail, g.failOn, other)
-	}
 	return got.Status == threshold.Pass, got.Detail
 }
 

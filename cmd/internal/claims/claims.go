@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/analysis/claims"
-	"nines/analysis/compare"
+	"nines/analysis/threshold"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/credentials"
@@ -19,7 +19,6 @@ import (
 	"nines/internal/base/redact"
 	"nines/internal/base/text"
 	"nines/internal/run/assembly"
-	"nines/results"
 )
 
 type claimsRun struct {
@@ -80,7 +79,7 @@ func Read(secrets *redact.Secrets, file string, outside assembly.Outside) (*clai
 	return all, testable(all)
 }
 
-// testable checks that every claim refers only to systems and variants of its scenario.
+// testable checks that the scenario of every claim can decide it.
 func testable(all *claims.File) error {
 	var errs []error
 	for _, c := range all.Claims {
@@ -89,7 +88,7 @@ func testable(all *claims.File) error {
 				if e.Run != p.Run {
 					continue
 				}
-				if err := checkLimits(p.Holds, e.Scenario); err != nil {
+				if err := checkThresholds(p.Holds, e.Scenario); err != nil {
 					errs = append(errs, fmt.Errorf("claim %q: %w", c.Claim, err))
 				}
 			}
@@ -119,19 +118,19 @@ func (c *claimsRun) begin(all *claims.File, plans []runner.Plan, target *kubetar
 	if err != nil {
 		return nil, err
 	}
-	r := claims.Report{Schema: results.Schema, File: c.File, Claims: all.Claims, AcceptPartialView: c.AcceptPartialView}
-	return s, s.SaveClaims(&r)
+	return s, s.SaveClaims(claims.NewReport(c.File, all.Claims, c.AcceptPartialView))
 }
 
-// checkLimits rejects thresholds whose selectors match no trial of the scenario.
-func checkLimits(limits []compare.Limit, s *scenario.Scenario) error {
-	var planned []results.Facts
-	for _, p := range thresholdreport.Planned(s) {
-		planned = append(planned, p.Facts)
-	}
+// checkThresholds refuses the thresholds that the trials of a scenario cannot pass.
+func checkThresholds(texts []string, s *scenario.Scenario) error {
+	planned := thresholdreport.Planned(s)
 	var errs []error
-	for _, l := range limits {
-		errs = append(errs, l.Fits(planned))
+	for _, text := range texts {
+		t, err := threshold.Parse(text)
+		if err == nil {
+			err = t.Check(planned)
+		}
+		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
 }

@@ -23,9 +23,9 @@ type Command struct {
 
 // Help returns the details for nines claims --help.
 func (*Command) Help() string {
-	return "A claim is a statement with a scenario and a condition, such as 'write_downtime < 5s'. It is supported if the whole 95% confidence " +
-		"interval meets the condition, refuted if none of it does, and inconclusive otherwise. Scenarios are repeated as often as an " +
-		"interval requires. The built-in claims run in virtual time and take about a minute." +
+	return "A claim is a statement with a scenario and a threshold, such as 'median(write_downtime) < 5s'. A median or a comparison is supported " +
+		"if its whole 95% confidence interval meets the bound, refuted if none of it does, and inconclusive otherwise. Any other bound must " +
+		"hold in every trial and fault injection. Scenarios are repeated as often as an interval requires. The built-in claims run in virtual time and take about a minute." +
 		cmdline.Examples(
 			"nines claims",
 			"nines list claims > my-claims.yaml",

@@ -27,10 +27,9 @@ type ThresholdFlags struct {
 	PartialViewFlag
 }
 
-// RunThresholdFlags are the further threshold flags of the commands that produce a run.
-type RunThresholdFlags struct {
-	Baseline string   `predictor:"directory" placeholder:"DIR" group:"Thresholds and CI:" help:"Results of an earlier run, for thresholds such as 'latency_p99 < baseline + 10%'."`
-	FailOn   []string `sep:"none" placeholder:"LIMIT" group:"Thresholds and CI:" help:"Older form of --threshold. Despite its name it states what must hold, such as 'write_downtime < 5s', and it applies to the median of the trials or fault injections. May be repeated."`
+// BaselineFlag is for the thresholds of the commands that produce a run.
+type BaselineFlag struct {
+	Baseline string `predictor:"directory" placeholder:"DIR" group:"Thresholds and CI:" help:"Results of an earlier run, for thresholds such as 'latency_p99 < baseline + 10%'."`
 }
 
 // SliceFlag makes a command do one slice of its work.

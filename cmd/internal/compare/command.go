@@ -16,13 +16,12 @@ type Command struct {
 	B       string   `arg:"" optional:"" predictor:"directory" help:"Results directory of the run to compare with the baseline."`
 	By      string   `enum:",system" default:"" placeholder:"system" group:"Comparison:" help:"Compare the systems of one run with each other."`
 	Against string   `placeholder:"SYSTEM" group:"Comparison:" help:"With --by system: the baseline system. Default: the first that supported every fault."`
-	Metric  []string `placeholder:"NAME" group:"Comparison:" help:"Metrics to compare (see: nines list metrics), or all. Default: those that the list shows first, and any in --fail-on."`
+	Metric  []string `placeholder:"NAME" group:"Comparison:" help:"Metrics to compare (see: nines list metrics), or all. Default: those that the list shows first."`
 	cmdline.ThresholdFlags
-	FailOn   []string `placeholder:"CONDITION" sep:"none" group:"Thresholds and CI:" help:"Older form of --threshold. Exit with code 1 if a metric got worse by more than 'response_p99 +10%' or 'throughput -200', or unless the median of the second run meets a limit such as 'write_downtime < 5s'. May be repeated."`
-	JSON     bool     `xor:"print" group:"Output:" help:"Print the comparison as JSON instead of the summary."`
-	Out      string   `placeholder:"FILE" group:"Output:" help:"Also write an HTML page with the differences in setup and both runs side by side. A name that ends in .md gets the Markdown summary instead."`
-	Markdown bool     `xor:"print" group:"Output:" help:"Print the summary as Markdown, for a pull request."`
-	Tables   bool     `xor:"print" group:"Output:" help:"Print all metrics before the summary."`
+	JSON     bool   `xor:"print" group:"Output:" help:"Print the comparison as JSON instead of the summary."`
+	Out      string `placeholder:"FILE" group:"Output:" help:"Also write an HTML page with the differences in setup and both runs side by side. A name that ends in .md gets the Markdown summary instead."`
+	Markdown bool   `xor:"print" group:"Output:" help:"Print the summary as Markdown, for a pull request."`
+	Tables   bool   `xor:"print" group:"Output:" help:"Print all metrics before the summary."`
 	figure.Flags
 }
 
@@ -47,7 +46,7 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 	o := thresholdreport.Options{Command: "nines compare", Thresholds: c.Threshold, JUnit: c.JUnit, Lenient: true, AcceptPartialView: c.AcceptPartialView}
 	return thresholdreport.RunInterruptible(ctx, t.Err, o, func(checks *thresholdreport.Checks) error {
 		r := Request{
-			A: c.A, B: c.B, By: c.By, Against: c.Against, Metric: c.Metric, FailOn: c.FailOn,
+			A: c.A, B: c.B, By: c.By, Against: c.Against, Metric: c.Metric,
 			JSON: c.JSON, Markdown: c.Markdown, Tables: c.Tables, Out: c.Out, Checks: checks, Figure: c.Flags,
 		}
 		return r.Run(ctx, t)

@@ -13,7 +13,6 @@ import (
 	"nines/analysis/compare"
 	"nines/analysis/plot"
 	"nines/analysis/report"
-	"nines/analysis/threshold"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/figure"
@@ -25,7 +24,7 @@ import (
 // A Request holds the arguments of nines compare, whose help describes them.
 type Request struct {
 	A, B, By, Against      string
-	Metric, FailOn         []string
+	Metric                 []string
 	JSON, Tables, Markdown bool
 	Out                    string
 	Checks                 *thresholdreport.Checks
@@ -34,9 +33,8 @@ type Request struct {
 
 // Run compares the runs, prints the result, and evaluates the thresholds.
 func (c *Request) Run(ctx context.Context, t console.Terminal) error {
-	conditions, limits, wrong := c.conditions()
 	chosen, err := c.metrics()
-	if err := errors.Join(wrong, err); err != nil {
+	if err != nil {
 		return exit.BadInput(err)
 	}
 	if c.B == "" {
@@ -44,28 +42,21 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 			return err
 		}
 	}
-	for _, condition := range conditions {
-		chosen = chosen.With(condition.Metric)
-	}
 	result, sides, err := c.compare(ctx, chosen)
 	if err != nil {
 		return exit.BadInput(err)
 	}
 	var judged []compare.Judgement
-	for _, condition := range conditions {
-		judged = append(judged, condition.Judge(&result)...)
-	}
 	later := &sides[1]
 	if c.B == "" {
 		later = &sides[0]
 	}
-	for _, limit := range limits {
-		judged = append(judged, limit.Judge(later.Summaries())...)
+	for _, r := range c.Checks.EvaluateCompared(later, &sides[0]) {
+		judged = append(judged, compare.JudgementOf(r.WithWarnings()))
 	}
-	judged = c.evaluate(judged, later, &sides[0])
-	gated := false // a threshold compares the runs, which it can do even if noise made every trial invalid
-	for _, text := range slices.Concat(c.FailOn, c.Checks.Thresholds) {
-		gated = result.Adopt(text) || gated
+	gates := c.Checks.AgainstBaseline() // they can compare the runs even if noise made every trial invalid
+	for _, gate := range gates {
+		result.Adopt(gate)
 	}
 	charts := func() ([]plot.Chart, error) { return report.ComparisonCharts(&result, sides[0], sides[1]), nil }
 	if err := c.Figure.Draw(t.Err, false, charts); err != nil {
@@ -82,56 +73,10 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	default:
 		err = c.present(t.Out, &result, judged)
 	}
-	if err == nil && result.Rows == 0 && !gated { // there was nothing to compare
+	if err == nil && result.Rows == 0 && len(gates) == 0 { // there was nothing to compare
 		return exit.Status(exit.Invalid)
 	}
 	return err
-}
-
-func statuses() map[compare.Outcome]threshold.Status {
-	return map[compare.Outcome]threshold.Status{compare.Kept: threshold.Pass, compare.Broken: threshold.Fail, compare.Unjudged: threshold.Inconclusive}
-}
-
-// evaluate applies the thresholds, and returns the final results of --fail-on followed by theirs.
-func (c *Request) evaluate(judged []compare.Judgement, run, baseline *compare.Run) []compare.Judgement {
-	for _, j := range judged {
-		c.Checks.AddShown(j.Condition, threshold.Result{Subject: j.Pair, Status: statuses()[j.Outcome], Detail: j.Why})
-	}
-	for i, r := range c.Checks.EvaluateCompared(run, baseline) {
-		if i == len(judged) {
-			judged = append(judged, compare.Judgement{Pair: r.Subject, Condition: r.Threshold})
-		}
-		j := &judged[i]
-		j.Why = r.FullDetail()
-		j.Sure = j.Sure && r.Status != threshold.Inconclusive
-		for outcome, status := range statuses() {
-			if status == r.Status {
-				j.Outcome = outcome
-			}
-		}
-	}
-	return judged
-}
-
-// conditions parses --fail-on into conditions on the change between the runs, and limits on the later
-// run alone.
-func (c *Request) conditions() (changes []compare.Condition, limits []compare.Limit, err error) {
-	var errs []error
-	for _, text := range c.FailOn {
-		c.Checks.WarnAboutFailOn(text)
-		if compare.IsLimit(text) {
-			if _, err := threshold.ParseFailOn(text, nil); err != nil {
-				errs = append(errs, fmt.Errorf("--fail-on %w", err))
-				continue
-			}
-			l, err := compare.ParseLimit(text)
-			limits, errs = append(limits, l), append(errs, err)
-			continue
-		}
-		condition, err := compare.ParseCondition(text)
-		changes, errs = append(changes, condition), append(errs, err)
-	}
-	return changes, limits, errors.Join(errs...)
 }
 
 // metrics returns the metrics that --metric selects.

@@ -26,7 +26,7 @@ type Command struct {
 // Flags are the flags that nines k8s merge has too.
 type Flags struct {
 	cmdline.ThresholdFlags
-	cmdline.RunThresholdFlags
+	cmdline.BaselineFlag
 	Out string `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Directory for the merged results. It must be new or empty, or hold an earlier merge of these slices. Default: results/merged-TIME."`
 	cmdline.Output
 }
@@ -34,7 +34,7 @@ type Flags struct {
 // CheckOptions returns the flags that concern thresholds.
 func (c *Flags) CheckOptions() thresholdreport.Options {
 	return thresholdreport.Options{
-		Command: "nines merge", Thresholds: c.Threshold, FailOn: c.FailOn, Baseline: c.Baseline,
+		Command: "nines merge", Thresholds: c.Threshold, Baseline: c.Baseline,
 		JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, AcceptPartialView: c.AcceptPartialView,
 	}
 }
@@ -87,12 +87,12 @@ func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.
 
 // checkThresholds refuses the flags that would have no effect on this kind of slices.
 func (c *Command) checkThresholds(kind sliceset.Kind) error {
-	given := c.Threshold != nil || c.FailOn != nil || c.Baseline != ""
+	given := c.Threshold != nil || c.Baseline != ""
 	switch {
 	case given && kind == sliceset.Search:
 		return errors.New("a search applies its thresholds to each trial, so merge takes none: give --threshold to every slice of nines explore")
 	case (given || c.JUnit != "") && kind == sliceset.Scorecard:
-		return errors.New("a scorecard has no thresholds: remove --threshold, --fail-on, --baseline and --junit")
+		return errors.New("a scorecard has no thresholds: remove --threshold, --baseline and --junit")
 	}
 	return nil
 }

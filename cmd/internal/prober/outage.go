@@ -204,14 +204,6 @@ func gapOf(o *analysis.Outage) outage.Gap {
 
 func durationOf(ms analysis.MS) time.Duration { return time.Duration(math.Round(float64(ms) * 1e6)) }
 
-// Longest returns the length of the longest outage.
-func Longest(all []Outage) (longest time.Duration) {
-	for i := range all {
-		longest = max(longest, all[i].Length())
-	}
-	return longest
-}
-
 // Total returns the time covered by the outages of one shard. Overlapping outages count once.
 func Total(all []Outage) (total time.Duration) {
 	var until time.Duration

@@ -280,8 +280,8 @@ func TestTotalCountsOverlapsOnce(t *testing.T) {
 	for _, o := range []outage.Outage{between(2000, 3000), between(5000, 6000), between(1000, 10000), between(12000, 13000)} {
 		all = append(all, Outage{Outage: o})
 	}
-	if total, longest := Total(all), Longest(all); total != 10*time.Second || longest != 9*time.Second {
-		t.Errorf("total %v and longest %v, want 10 s and 9 s", total, longest)
+	if total := Total(all); total != 10*time.Second {
+		t.Errorf("total %v, want 10 s", total)
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"nines/cmd/internal/familyclaims"
 	"nines/cmd/internal/overrides"
 	"nines/cmd/internal/thresholdreport"
-	"nines/results"
 )
 
 // familyClaims returns the claims of the family that the command runs, or nil. They describe the scenarios as they are
@@ -26,7 +25,7 @@ func (c *Command) claimsReport() *claims.Report {
 	if c.tested == nil {
 		return nil
 	}
-	return &claims.Report{Schema: results.Schema, File: c.Scenario, Claims: c.tested.Claims, AcceptPartialView: c.AcceptPartialView}
+	return claims.NewReport(c.Scenario, c.tested.Claims, c.AcceptPartialView)
 }
 
 // repeatForClaims raises the repeats of the command's only scenario to those that its claims need.

@@ -49,7 +49,7 @@ type Command struct {
 	PodFlags
 	cmdline.Safeguards
 	cmdline.ThresholdFlags
-	cmdline.RunThresholdFlags
+	cmdline.BaselineFlag
 	Out  string `predictor:"directory" placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/SCENARIO-TIME."`
 	Live bool   `group:"Output:" help:"Serve a live report on loopback during the run. The URL is printed at the start."`
 	cmdline.MetricsFlags
@@ -92,7 +92,7 @@ func (*Command) Help() string {
 // Run implements the command.
 func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 	o := thresholdreport.Options{
-		Command: "nines run", Thresholds: c.Threshold, FailOn: c.FailOn, Baseline: c.Baseline,
+		Command: "nines run", Thresholds: c.Threshold, Baseline: c.Baseline,
 		JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, DryRun: c.DryRun, AcceptPartialView: c.AcceptPartialView,
 	}
 	return thresholdreport.Run(ctx, t.Err, o, func(checks *thresholdreport.Checks) error { return c.run(ctx, t, checks) })

@@ -335,7 +335,7 @@ func (s *Series) claims() (*claims.Report, error) {
 		}
 	}
 	r.Incomplete = s.incomplete()
-	claims.Judge(r.Claims, runs)
+	r.Judge(runs)
 	return &r, nil
 }
 

@@ -128,7 +128,7 @@ func thresholdCase(r *Result) testCase {
 	c := testCase{Name: r.name()}
 	switch r.Status {
 	case threshold.Pass:
-		c.Output = r.FullDetail()
+		c.Output = r.WithWarnings().Detail
 	case threshold.Fail:
 		c.Failure = newMessage(r.Detail)
 	case threshold.Inconclusive:

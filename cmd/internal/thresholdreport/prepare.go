@@ -45,7 +45,7 @@ func (c *Checks) Prepare(plans ...Plan) error {
 			if err != nil {
 				problems = append(problems, "nines: thresholds: "+err.Error())
 			}
-			r.checks = append(r.checks, check{Threshold: t})
+			r.checks = append(r.checks, t)
 		}
 		if err := c.recall(r, p); err != nil {
 			return exit.BadInput(err)
@@ -54,7 +54,7 @@ func (c *Checks) Prepare(plans ...Plan) error {
 	}
 	for _, f := range c.flags {
 		if err := c.assign(f, plans); err != nil {
-			problems = append(problems, fmt.Sprintf("nines: %s %v", f.flag(), err))
+			problems = append(problems, "nines: --threshold "+err.Error())
 		}
 	}
 	if problems != nil {
@@ -68,7 +68,7 @@ func (c *Checks) Prepare(plans ...Plan) error {
 			}
 		}
 		for _, t := range r.checks {
-			c.warn(t.String(), t.failOn, plans[i].Trials)
+			c.warn(t, plans[i].Trials)
 		}
 	}
 	if c.deferred && c.Baseline == "" { // only nines merge needs it
@@ -77,12 +77,12 @@ func (c *Checks) Prepare(plans ...Plan) error {
 	return c.readBaselines(plans)
 }
 
-func (c *Checks) assign(f check, plans []Plan) (unmatched error) {
+func (c *Checks) assign(f threshold.Threshold, plans []Plan) (unmatched error) {
 	matched := false
 	for i, p := range plans {
 		err := f.Check(p.Trials)
 		switch {
-		case err == nil, f.failOn && len(plans) > 1: // in a series, a --fail-on that matches nothing is inconclusive, not an error
+		case err == nil:
 			c.runs[i].add(f)
 			matched = true
 		case errors.Is(err, threshold.ErrNoMatch):
@@ -103,11 +103,11 @@ func (c *Checks) readBaselines(plans []Plan) error {
 	used := false
 	for i, r := range c.runs {
 		for _, t := range r.checks {
-			if !t.UsesBaseline() {
+			if !t.Baseline {
 				continue
 			}
 			if used = true; r.given.Baseline == "" {
-				return exit.BadInput(errNoBaseline(t.Threshold, plans[i]))
+				return exit.BadInput(errNoBaseline(t, plans[i]))
 			}
 			if err := c.readBaseline(r); err != nil {
 				return exit.BadInput(err)
@@ -151,14 +151,19 @@ func errNoBaseline(t threshold.Threshold, p Plan) error {
 		"to record the first baseline, leave the threshold out (--set thresholds= removes those of a scenario)", t)
 }
 
-// RefuseBaseline returns an error if a threshold refers to a baseline, for a command that has none.
-func (c *Checks) RefuseBaseline() error {
+// AgainstBaseline returns the thresholds of the flags that refer to a baseline.
+func (c *Checks) AgainstBaseline() []threshold.Threshold {
 	if c == nil {
 		return nil
 	}
-	if at := slices.IndexFunc(c.flags, func(f check) bool { return f.UsesBaseline() }); at >= 0 {
+	return slices.DeleteFunc(slices.Clone(c.flags), func(t threshold.Threshold) bool { return !t.Baseline })
+}
+
+// RefuseBaseline returns an error if a threshold refers to a baseline, for a command that has none.
+func (c *Checks) RefuseBaseline() error {
+	if all := c.AgainstBaseline(); len(all) > 0 {
 		return exit.BadInput(fmt.Errorf("--threshold %q needs two runs: use nines compare BASELINE DIR; "+
-			"within one run, name the other system, as in 'latency_p99 < latency_p99(etcd) + 10%%'", c.flags[at].Threshold))
+			"within one run, name the other system, as in 'latency_p99 < latency_p99(etcd) + 10%%'", all[0]))
 	}
 	return nil
 }

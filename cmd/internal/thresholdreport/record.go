@@ -24,25 +24,18 @@ func (c *Checks) Flags(i int) *results.ThresholdFlags {
 
 // recall gives a run the flags that it has recorded. If its slices name different baselines, it gets none.
 func (c *Checks) recall(r *run, p Plan) error {
+	recorded, err := c.recorded(p.Begun, p.Trials)
+	if err != nil {
+		return err
+	}
 	var baselines []string
-	for _, begun := range p.Begun {
-		flags, err := begun.ThresholdFlags()
-		if err != nil {
-			return err
-		}
-		for i, text := range slices.Concat(flags.Thresholds, flags.FailOn) {
-			f := check{failOn: i >= len(flags.Thresholds)}
-			if f.failOn {
-				f.Threshold, err = threshold.ParseFailOn(text, nil)
-			} else {
-				f.Threshold, err = threshold.Parse(text)
-			}
+	for i, flags := range recorded {
+		for _, text := range flags.Thresholds {
+			t, err := threshold.ParseRecorded(text)
 			if err != nil {
-				return fmt.Errorf("%s was given %s %w", begun.Dir(), f.flag(), err)
+				return fmt.Errorf("%s was given --threshold %w", p.Begun[i].Dir(), err)
 			}
-			if f.failOn || !errors.Is(f.Check(p.Trials), threshold.ErrNoMatch) { // as in [Checks.assign]
-				r.add(f)
-			}
+			r.add(t)
 		}
 		if flags.Baseline != "" {
 			baselines = append(baselines, flags.Baseline)
@@ -56,15 +49,10 @@ func (c *Checks) recall(r *run, p Plan) error {
 }
 
 // add gives a run the threshold of a flag, unless it has that already.
-func (r *run) add(f check) {
-	if slices.ContainsFunc(r.checks, func(has check) bool { return has.String() == f.String() && has.failOn == f.failOn }) {
-		return
-	}
-	r.checks = append(r.checks, f)
-	if f.failOn {
-		r.given.FailOn = append(r.given.FailOn, f.String())
-	} else {
-		r.given.Thresholds = append(r.given.Thresholds, f.String())
+func (r *run) add(t threshold.Threshold) {
+	if !slices.ContainsFunc(r.checks, func(has threshold.Threshold) bool { return has.String() == t.String() }) {
+		r.checks = append(r.checks, t)
+		r.given.Thresholds = append(r.given.Thresholds, t.String())
 	}
 }
 
@@ -75,18 +63,16 @@ func (c *Checks) Record(dir string, finished bool) {
 		return
 	}
 	if !finished {
-		c.withholdPasses(didNotFinish)
+		c.doubt(didNotFinish, everyResult)
 	}
 	var all []results.Threshold
 	for _, r := range c.results {
 		if r.Run == "" || r.Run == filepath.Base(dir) {
-			all = append(all, results.Threshold{
-				Threshold: c.secrets.Message(r.Threshold),
-				Subject:   c.secrets.Message(r.Subject),
-				Passed:    r.Status == threshold.Pass,
-				Failed:    r.Status == threshold.Fail,
-				Detail:    c.secrets.Message(r.FullDetail()),
-			})
+			full := r.WithWarnings()
+			for _, text := range []*string{&full.Threshold, &full.Subject, &full.Detail} {
+				*text = c.secrets.Message(*text)
+			}
+			all = append(all, full.Record())
 		}
 	}
 	path := filepath.Join(dir, results.ThresholdsFile)

@@ -16,17 +16,17 @@ import (
 )
 
 func TestBegunRunKeepsItsThresholds(t *testing.T) {
-	const ofScenario, breached, median = "throughput > 5", "throughput > 50", "throughput > 1"
-	want := results.ThresholdFlags{Thresholds: []string{breached, "throughput > 2"}, FailOn: []string{median}}
+	const ofScenario, breached, median = "throughput > 5op/s", "throughput > 50op/s", "throughput > 1"
+	want := results.ThresholdFlags{Thresholds: []string{breached, "median(throughput) > 1op/s", "throughput > 2op/s"}}
 	for name, c := range map[string]struct {
 		manifest   results.Manifest
 		file, text string
 	}{
 		"the manifest": {manifest: results.Manifest{ThresholdFlags: &results.ThresholdFlags{Thresholds: []string{breached}, FailOn: []string{median}}}},
-		"earlier outcomes": {file: results.ThresholdsFile, text: `{"schema": 1, "results": [{"threshold": "regression test"}, {"threshold": "throughput > 5"},
-			{"threshold": "throughput > 50"}, {"threshold": "throughput > 50"}, {"threshold": "--fail-on 'throughput > 1'"}]}`},
+		"earlier outcomes": {file: results.ThresholdsFile, text: `{"schema": 1, "results": [{"threshold": "regression test"}, {"threshold": "throughput > 5op/s"},
+			{"threshold": "throughput > 50op/s"}, {"threshold": "throughput > 50op/s"}, {"threshold": "--fail-on 'throughput > 1'"}]}`},
 		"an earlier slice": {results.Manifest{Slice: slicing.Slice{Index: 1, Count: 2}}, "deferred-thresholds.json",
-			`{"schema": 1, "thresholds": ["throughput > 50", "throughput(other) > 50"], "fail_on": ["throughput > 1"]}`},
+			`{"schema": 1, "thresholds": ["throughput > 50op/s", "throughput(other) > 50op/s"], "fail_on": ["throughput > 1"]}`},
 	} {
 		run, err := results.Create(t.TempDir(), c.manifest)
 		if err == nil && c.file != "" {
@@ -37,7 +37,7 @@ func TestBegunRunKeepsItsThresholds(t *testing.T) {
 		}
 		trial := summary("a", analysis.VerdictOK, 10)
 		plan := Plan{Thresholds: []string{ofScenario}, Trials: []threshold.PlannedTrial{{Facts: trial.Facts}}, Begun: []*results.Run{run}}
-		err = Run(t.Context(), io.Discard, Options{Thresholds: []string{"throughput > 2"}}, func(checks *Checks) error {
+		err = Run(t.Context(), io.Discard, Options{Thresholds: []string{"throughput > 2op/s"}}, func(checks *Checks) error {
 			if err := checks.Prepare(plan); err != nil {
 				return err
 			}

@@ -1,7 +1,6 @@
 package thresholdreport
 
 import (
-	"fmt"
 	"path/filepath"
 	"slices"
 
@@ -56,7 +55,7 @@ func (c *Checks) Breaches(dir string, trials []analysis.Summary) (b attempt.Brea
 		}
 		for _, t := range r.checks {
 			switch {
-			case t.UsesBaseline() && r.baseline.Trials == nil: // a slice need not have it
+			case t.Baseline && r.baseline.Trials == nil: // a slice need not have it
 			case !slices.ContainsFunc(t.Evaluate(trials, r.baseline.Summaries()), fails):
 			case t.Pools():
 				b.Pooled = append(b.Pooled, t.String())
@@ -68,29 +67,27 @@ func (c *Checks) Breaches(dir string, trials []analysis.Summary) (b attempt.Brea
 	return b
 }
 
-// Doubt applies to the results so far of a run, if it has gaps. No threshold passes then, and one fails only if the
-// missing trials could not change that.
+// Doubt applies [threshold.Result.Doubt] to the results so far of a run, if it has gaps.
 func (c *Checks) Doubt(run *results.Run) {
 	if m := run.Manifest(); c != nil && m.Gaps != nil {
 		c.doubt("the run is incomplete: "+m.DescribeGaps(), func(r *Result) bool { return r.Run == "" || r.Run == filepath.Base(run.Dir()) })
 	}
 }
 
-// doubt applies the rule of [Checks.Doubt] to the affected results, unless why is empty.
+// doubt applies [threshold.Result.Doubt] to the affected results, unless why is empty.
 func (c *Checks) doubt(why string, affected func(*Result) bool) {
 	for i := range c.results {
-		r := &c.results[i]
-		couldChange := r.Status == threshold.Pass || r.Status == threshold.Fail && r.pooled
-		if why != "" && couldChange && affected(r) {
-			r.Status = threshold.Inconclusive
-			r.Detail = fmt.Sprintf("%s; %s", r.Detail, why)
+		if r := &c.results[i]; why != "" && affected(r) {
+			r.Doubt(why)
 		}
 	}
 }
 
+func everyResult(*Result) bool { return true }
+
 // doubtBaseline makes the comparisons of the named run with its baseline inconclusive, if that is incomplete.
 func (c *Checks) doubtBaseline(name string, baseline *compare.Run) {
-	c.doubt(resultdir.WhyPartial(baseline), func(r *Result) bool { return r.Run == name && r.usesBaseline })
+	c.doubt(resultdir.WhyPartial(baseline), func(r *Result) bool { return r.Run == name && r.UsesBaseline })
 }
 
 // EvaluateCompared is [Checks.EvaluateRecorded] for two runs, either of which may be a slice or have gaps.
@@ -99,7 +96,7 @@ func (c *Checks) EvaluateCompared(run, baseline *compare.Run) []Result {
 		return nil
 	}
 	c.EvaluateRecorded(run.Summaries(), baseline.Summaries())
-	c.doubt(resultdir.WhyPartial(run), func(*Result) bool { return true })
+	c.doubt(resultdir.WhyPartial(run), everyResult)
 	c.doubtBaseline("", baseline)
 	return c.results
 }

@@ -31,9 +31,6 @@ func (c *Checks) print(w io.Writer, secrets *redact.Secrets) {
 	var listed []Result
 	counts, column, heading := map[threshold.Status]int{}, 0, "Thresholds"
 	for _, r := range c.results {
-		if r.shown {
-			continue
-		}
 		if r.Threshold == regressionTest {
 			heading = "Checks"
 		}
@@ -73,14 +70,10 @@ func wrap(text string, indent int) []string {
 	}, text), width-indent)
 }
 
-// warn prints the likely mistakes in a condition that it has not printed before. trials may be nil.
-func (c *Checks) warn(condition string, failOn bool, trials []threshold.PlannedTrial) {
-	name := "The threshold"
-	if failOn {
-		name = "--fail-on"
-	}
-	for _, w := range threshold.Warnings(condition, failOn, trials) {
-		if text := fmt.Sprintf("WARNING: %s '%s' %s", name, condition, w); !slices.Contains(c.warned, text) {
+// warn prints the likely mistakes in a threshold that it has not printed before. trials may be nil.
+func (c *Checks) warn(t threshold.Threshold, trials []threshold.PlannedTrial) {
+	for _, w := range t.Warnings(trials) {
+		if text := fmt.Sprintf("WARNING: The threshold '%s' %s", t, w); !slices.Contains(c.warned, text) {
 			c.warned = append(c.warned, text)
 			c.printWarning(text)
 		}

@@ -9,11 +9,10 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
-	"strings"
-	"time"
 
 	"nines/analysis"
 	"nines/analysis/compare"
+	"nines/analysis/stored"
 	"nines/analysis/threshold"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
@@ -26,14 +25,11 @@ import (
 type Options struct {
 	Command    string // such as "nines run"
 	Thresholds []string
-	FailOn     []string
 	Baseline   string // results directory of the baseline run
 	JUnit      string // path of the JUnit XML file
 	Out        string // the results directory that the command will create
 	Quiet      bool   // print only the thresholds that did not pass
 	DryRun     bool   // write no file
-	// Outages is set by nines watch, whose --fail-on accepts conditions on outages.
-	Outages func(*analysis.Summary) (count int, longest, total time.Duration)
 	// Lenient excludes invalid trials instead of failing the command.
 	Lenient bool
 	// AcceptPartialView lets thresholds on downtime pass for the shards that were probed.
@@ -46,7 +42,8 @@ type Checks struct {
 	warnings io.Writer
 	secrets  *redact.Secrets
 	open     func(dir string) (compare.Run, error)
-	flags    []check
+	recorded func([]*results.Run, []threshold.PlannedTrial) ([]results.ThresholdFlags, error)
+	flags    []threshold.Threshold
 	runs     []*run
 	warned   []string // the warnings about thresholds so far
 	results  []Result
@@ -57,22 +54,10 @@ type Checks struct {
 	alternatives []Alternative
 }
 
-type check struct {
-	threshold.Threshold
-	failOn bool
-}
-
-func (c check) flag() string {
-	if c.failOn {
-		return "--fail-on"
-	}
-	return "--threshold"
-}
-
 // A run is one of the scenarios of a command.
 type run struct {
 	name     string // empty if the command has only one run
-	checks   []check
+	checks   []threshold.Threshold
 	trials   []analysis.Summary
 	baseline compare.Run
 	given    results.ThresholdFlags // see [Checks.Flags]
@@ -81,25 +66,20 @@ type run struct {
 // A Result is the outcome of one threshold for one system.
 type Result struct {
 	threshold.Result
-	Threshold    string
-	Run          string
-	shown        bool // the command has already printed it
-	pooled       bool // see [threshold.Threshold.Pools]
-	usesBaseline bool
-	warnings     []string // the likely mistakes in the threshold
+	Run      string
+	warnings []string // the likely mistakes in the threshold
 }
 
-// FullDetail is the detail for a file or a page. That of a pass includes the warnings about its threshold, because
-// its reader does not see the terminal.
-func (r *Result) FullDetail() string {
-	var detail strings.Builder
-	detail.WriteString(r.Detail)
+// WithWarnings returns the result for a file or a page. The detail of a pass includes the warnings about its
+// threshold, because its reader does not see the terminal.
+func (r *Result) WithWarnings() threshold.Result {
+	full := r.Result
 	if r.Status == threshold.Pass {
 		for _, w := range r.warnings {
-			detail.WriteString("; warning: the threshold " + w)
+			full.Detail += "; warning: the threshold " + w
 		}
 	}
-	return detail.String()
+	return full
 }
 
 // regressionTest takes the place of the threshold in the result of a regression test.
@@ -111,6 +91,9 @@ func Run(ctx context.Context, w io.Writer, o Options, command func(*Checks) erro
 	secrets := redact.FromContext(ctx)
 	c := &Checks{Options: o, warnings: secrets.Writer(w), secrets: secrets}
 	c.open = func(dir string) (compare.Run, error) { return resultdir.ReadForComparison(ctx, dir) }
+	c.recorded = func(runs []*results.Run, planned []threshold.PlannedTrial) ([]results.ThresholdFlags, error) {
+		return stored.ThresholdFlags(ctx, runs, planned)
+	}
 	if err := Reserve(ctx, o, ErrRunning); err != nil {
 		return err
 	}
@@ -120,7 +103,7 @@ func Run(ctx context.Context, w io.Writer, o Options, command func(*Checks) erro
 	}
 	finished := err == nil || errors.As(err, new(exit.Status))
 	if !finished {
-		c.withholdPasses(didNotFinish)
+		c.doubt(didNotFinish, everyResult)
 	}
 	for _, r := range c.results {
 		if finished {
@@ -159,28 +142,15 @@ func (c *Checks) parse() error {
 		t, err := threshold.Parse(text)
 		if err != nil {
 			problems = append(problems, "nines: --threshold "+err.Error())
+			continue
 		}
-		c.flags = append(c.flags, check{Threshold: t})
-		c.warn(t.String(), false, nil)
-	}
-	for _, text := range c.FailOn {
-		t, err := threshold.ParseFailOn(text, c.Outages)
-		if err != nil {
-			problems = append(problems, "nines: --fail-on "+err.Error())
-		} else {
-			c.WarnAboutFailOn(text)
-		}
-		c.flags = append(c.flags, check{t, true})
+		c.flags = append(c.flags, t)
+		c.warn(t, nil)
 	}
 	if problems != nil {
 		return problems
 	}
 	return nil
-}
-
-// WarnAboutFailOn points out the likely mistakes in an argument of --fail-on.
-func (c *Checks) WarnAboutFailOn(text string) {
-	c.warn(strings.Join(strings.Fields(text), " "), true, nil)
 }
 
 // Evaluate applies the thresholds to the trials of a prepared run, whose results are in dir.
@@ -216,23 +186,11 @@ func (c *Checks) noteDifferences(r *run, dir string) {
 	}
 }
 
-// EvaluateRecorded applies the thresholds to results that existed before the command, and returns
-// the outcomes, after those of [Checks.AddShown].
-func (c *Checks) EvaluateRecorded(trials, baseline []analysis.Summary) []Result {
-	if c == nil {
-		return nil
-	}
-	c.runs = []*run{{checks: c.flags}}
-	c.evaluate(c.runs[0], trials, baseline)
-	return c.results
-}
-
-// withholdPasses makes the thresholds that passed inconclusive, because trials are missing.
-func (c *Checks) withholdPasses(why string) {
-	for i := range c.results {
-		if r := &c.results[i]; r.Status == threshold.Pass {
-			r.Status, r.Detail = threshold.Inconclusive, r.Detail+"; "+why
-		}
+// EvaluateRecorded applies the thresholds to results that existed before the command.
+func (c *Checks) EvaluateRecorded(trials, baseline []analysis.Summary) {
+	if c != nil {
+		c.runs = []*run{{checks: c.flags}}
+		c.evaluate(c.runs[0], trials, baseline)
 	}
 }
 
@@ -244,22 +202,16 @@ func (c *Checks) evaluate(r *run, trials, baseline []analysis.Summary) {
 	}
 	for _, result := range explore.Regressions(trials) {
 		if !c.deferred || result.Status == threshold.Fail {
-			c.results = append(c.results, Result{Result: result, Threshold: regressionTest, Run: r.name})
+			result.Threshold = regressionTest
+			c.results = append(c.results, Result{Result: result, Run: r.name})
 		}
 	}
 	if c.deferred {
 		return
 	}
 	for _, t := range r.checks {
-		text := t.String()
-		if t.failOn {
-			text = "--fail-on '" + text + "'"
-		}
-		warnings := threshold.Warnings(t.String(), t.failOn, nil)
-		for _, result := range c.decide(t.Threshold, trials, baseline) {
-			c.results = append(c.results, Result{
-				Result: result, Threshold: text, Run: r.name, warnings: warnings, pooled: t.Pools(), usesBaseline: t.UsesBaseline(),
-			})
+		for _, result := range c.decide(t, trials, baseline) {
+			c.results = append(c.results, Result{Result: result, Run: r.name, warnings: t.Warnings(nil)})
 		}
 	}
 }
@@ -271,17 +223,4 @@ func AcceptingPartialViews(trials []analysis.Summary) []analysis.Summary {
 		trials[i].Facts.PartialViewAccepted = true
 	}
 	return trials
-}
-
-// AddShown adds the outcome of a --fail-on that the command evaluated and printed itself.
-func (c *Checks) AddShown(condition string, r threshold.Result) {
-	warnings := threshold.Warnings(condition, true, nil)
-	shown := Result{Result: r, Threshold: "--fail-on '" + condition + "'", shown: true, warnings: warnings}
-	if compare.IsLimit(condition) {
-		t, err := threshold.ParseFailOn(condition, nil)
-		shown.pooled = err != nil || t.Pools()
-	} else { // it compares the runs
-		shown.pooled, shown.usesBaseline = true, true
-	}
-	c.results = append(c.results, shown)
 }

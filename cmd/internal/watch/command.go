@@ -39,9 +39,8 @@ type Command struct {
 	For         cmdline.Duration `placeholder:"TIME" group:"When to stop:" help:"Stop after this time. Default: run until Ctrl-C."`
 	UntilOutage bool             `group:"When to stop:" help:"Stop when the first outage has ended."`
 	cmdline.ThresholdFlags
-	FailOn []string `sep:"none" placeholder:"LIMIT" group:"Thresholds and CI:" help:"Older alternative to --threshold. Exit with code 1 if there was more than 'longest gap 5s', 'total gap 1m' or 'gaps 3', or unless a limit such as 'success_ratio > 0.999' holds. These bounds also apply to outages of only writes, reads or new connections, which the metric gap_max leaves out. May be repeated."`
-	Out    string   `placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/watch-TARGET-TIME."`
-	Live   bool     `group:"Output:" help:"Serve a live report on loopback while watching. The URL is printed at the start."`
+	Out  string `placeholder:"DIR" group:"Output:" help:"Results directory, which must be new or empty. Default: results/watch-TARGET-TIME."`
+	Live bool   `group:"Output:" help:"Serve a live report on loopback while watching. The URL is printed at the start."`
 	cmdline.RoleFlags
 	cmdline.MetricsFlags
 	cmdline.Output
@@ -84,7 +83,7 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 		Control:           c.Control, Credentials: c.Credentials, Out: c.Out, Metrics: c.Metrics, Live: c.Live, Mode: c.Output.Mode(),
 	}
 	o := thresholdreport.Options{
-		Command: "nines watch", Thresholds: c.Threshold, FailOn: c.FailOn, Outages: Outages, JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet,
+		Command: "nines watch", Thresholds: c.Threshold, JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet,
 		AcceptPartialView: c.AcceptPartialView,
 	}
 	return thresholdreport.Run(ctx, t.Err, o, func(checks *thresholdreport.Checks) error {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/threshold"
 	"nines/bench/watch"
 	"nines/cmd/internal/prober"
 	"nines/results"
@@ -37,10 +38,10 @@ func TestRowsOfShards(t *testing.T) {
 	}
 }
 
-// --fail-on and the metrics have the highest value of any shard.
+// The live metrics and those of thresholds have the highest value of any shard.
 func TestWorstShardCounts(t *testing.T) {
 	outages := []prober.Outage{shardDown("s1", 1, 4), shardDown("s2", 3, 5), shardDown("s2", 7, 9)}
-	s := analysis.Summary{Facts: results.Facts{Shards: []results.Shard{{Name: "s1"}, {Name: "s2"}}}}
+	s := analysis.Summary{Valid: true, Facts: results.Facts{Shards: []results.Shard{{Name: "s1"}, {Name: "s2"}}}}
 	m := new(publisher)
 	for _, ofShard := range prober.ByShard(outages) {
 		gaps := analysis.Outages{Measured: true}
@@ -50,8 +51,10 @@ func TestWorstShardCounts(t *testing.T) {
 		}
 		s.ByShard = append(s.ByShard, analysis.ShardOut{Gaps: gaps})
 	}
-	if count, longest, total := Outages(&s); count != 2 || longest != 3*time.Second || total != 4*time.Second {
-		t.Errorf("%d outages, the longest %v, in total %v; want 2, 3 s and 4 s", count, longest, total)
+	for name, want := range map[string]float64{"any_outages": 2, "any_outage_max": 3000, "any_outage_total": 4000} {
+		if got, _ := threshold.Measure(name, []analysis.Summary{s}); got != want {
+			t.Errorf("%s is %v, want %v", name, got, want)
+		}
 	}
 	got := m.worstOutages([]prober.Outage{shardDown("s1", 10, 16), shardDown("s2", 15, 16)})
 	want := watch.Outage{What: prober.ReadsAndWrites, Count: 2, Longest: 3 * time.Second, Total: 4 * time.Second, Now: 6 * time.Second}

@@ -37,7 +37,6 @@ func recordedWatch(length, period, outage time.Duration) analysis.Summary {
 func wantVerdict(t *testing.T, s analysis.Summary, o thresholdreport.Options, line string) {
 	t.Helper()
 	var out strings.Builder
-	o.Outages = Outages
 	err := thresholdreport.Run(t.Context(), &out, o, func(checks *thresholdreport.Checks) error {
 		if err := checks.Prepare(thresholdreport.Plan{Trials: []threshold.PlannedTrial{{Facts: s.Facts, ReadOnly: true}}}); err != nil {
 			return err
@@ -56,38 +55,32 @@ func wantVerdict(t *testing.T, s analysis.Summary, o thresholdreport.Options, li
 func TestThresholdsOfARecordedWatch(t *testing.T) {
 	const period = 10 * time.Millisecond
 	for name, c := range map[string]struct {
-		watch              analysis.Summary
-		thresholds, failOn map[string]string
+		watch      analysis.Summary
+		thresholds map[string]string
 	}{
 		"an outage of 700 ms in 5 s": {
 			watch: recordedWatch(5*time.Second, period, 700*time.Millisecond),
 			thresholds: map[string]string{
 				"gap_max < 650ms": "FAIL", "gap_max < 750ms": "PASS",
 				"error_rate < 13%": "FAIL", "error_rate < 15%": "PASS",
-			},
-			failOn: map[string]string{
-				"longest gap 650ms": "FAIL", "longest gap 750ms": "PASS",
-				"total gap 650ms": "FAIL", "total gap 750ms": "PASS",
-				"gap_max < 650ms": "FAIL", "gap_max < 750ms": "PASS",
-				"gaps 0": "FAIL", "gaps 1": "PASS",
+				"any_outage_max <= 650ms": "FAIL", "any_outage_max <= 750ms": "PASS",
+				"any_outage_total <= 650ms": "FAIL", "any_outage_total <= 750ms": "PASS",
+				"median(gap_max) < 650ms": "FAIL", "median(gap_max) < 750ms": "PASS",
+				"any_outages = 0": "FAIL", "any_outages <= 1": "PASS",
 			},
 		},
 		"still down after 3 s": {
 			watch:      recordedWatch(5*time.Second, period, time.Hour),
-			thresholds: map[string]string{"gap_max < 2900ms": "FAIL", "gap_max < 5s": "INCONCLUSIVE"},
-			failOn:     map[string]string{"longest gap 2900ms": "FAIL", "longest gap 5s": "INCONCLUSIVE"},
+			thresholds: map[string]string{"gap_max < 2900ms": "FAIL", "gap_max < 5s": "INCONCLUSIVE", "any_outage_max <= 2900ms": "FAIL", "any_outage_max <= 5s": "INCONCLUSIVE"},
 		},
 		"too few probes for a p99": {
-			watch:  recordedWatch(time.Second, 500*time.Millisecond, 0),
-			failOn: map[string]string{"longest gap 2s": "PASS"},
+			watch:      recordedWatch(time.Second, 500*time.Millisecond, 0),
+			thresholds: map[string]string{"any_outage_max <= 2s": "PASS"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for limit, verdict := range c.thresholds {
 				wantVerdict(t, c.watch, thresholdreport.Options{Thresholds: []string{limit}}, verdict+" "+limit)
-			}
-			for limit, verdict := range c.failOn {
-				wantVerdict(t, c.watch, thresholdreport.Options{FailOn: []string{limit}}, verdict+" --fail-on '"+limit+"'")
 			}
 		})
 	}

@@ -76,16 +76,6 @@ type Request struct {
 	ValidateOnly bool // return before anything is contacted or created
 }
 
-// Outages summarises the outages that a watch reports, for --fail-on. Each value is that of the worst shard.
-func Outages(s *analysis.Summary) (count int, longest, total time.Duration) {
-	for _, all := range prober.ByShard(prober.Outages(s)) {
-		count = max(count, len(all))
-		longest = max(longest, prober.Longest(all))
-		total = max(total, prober.Total(all))
-	}
-	return count, longest, total
-}
-
 // Run watches the service until ctx ends or the request says to stop, and reports.
 func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	if err := credentials.RefusePlaceholders(slices.Concat(c.Exec, c.HTTP, c.Headers, []string{c.Data})...); err != nil {

@@ -1,0 +1,34 @@
+package threshold
+
+import (
+	"testing"
+
+	"nines/analysis"
+	"nines/analysis/internal/redundancy"
+)
+
+func TestThresholdsOfACatchUp(t *testing.T) {
+	for name, c := range map[string]struct {
+		redundancy redundancy.Episode
+		want       map[string]Status
+	}{
+		"at once": {redundancy.Episode{Lacking: 5100, AfterHealing: 100, Transfers: new(0)}, map[string]Status{
+			"full_redundancy < 6s": Pass, "full_redundancy < 4s": Fail, "catch_up < 1s": Pass, "state_transfers = 0": Pass,
+			"catch_up_latency_p99 < 1s": Pass,
+		}},
+		"slow": {redundancy.Episode{Lacking: 9000, AfterHealing: 4000, Latency: &analysis.Quantiles{N: 1000, P99: 300}}, map[string]Status{
+			"catch_up < 1s": Fail, "catch_up < 4.05s": Inconclusive, "state_transfers = 0": Inconclusive,
+			"catch_up_latency_p99 < 1s": Pass, "catch_up_latency_p99 < 100ms": Fail,
+		}},
+		"unfinished": {redundancy.Episode{Lacking: 9000, AfterHealing: 4000, Censored: true}, map[string]Status{
+			"catch_up < 1s": Fail, "catch_up < 1m": Inconclusive,
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			trials := analyzed(rollingRestart())
+			c.redundancy.Resolution, c.redundancy.Error, c.redundancy.Tolerance = 100, 100, 500
+			trials[0].Episodes[0].Redundancy = &c.redundancy
+			wantStatuses(t, trials, c.want)
+		})
+	}
+}
