@@ -39,17 +39,3 @@ func (t Timeout) Time(text string) (time.Duration, error) {
 	}
 	return time.Duration(d), nil
 }
-
-// Parse is like the function [Parse], but also accepts durations in election timeouts.
-func (t Timeout) Parse(text string) (Fault, error) {
-	p := &parser{text: text, timeout: t}
-	p.advance()
-	f, err := p.fault()
-	if err != nil {
-		return nil, err
-	}
-	if p.tok.kind != endOfText {
-		return nil, p.fail(p.tok.pos, `unexpected %s: a fault ends after ")"%s`, p.tok, continuationHint(f))
-	}
-	return f, nil
-}

@@ -48,19 +48,20 @@ func (f *fault) hitsHolder() bool { return faultkind.HitsHolder(f.kind.Name) }
 // TargetsHolder reports whether a fault, or one that it is composed of, needs [Config.Contenders].
 func TargetsHolder(f Fault) bool { return slices.ContainsFunc(KindsOf(f), faultkind.HitsHolder) }
 
-// holderCall finishes a call whose targets, which begin at start, include the holder.
-func (p *parser) holderCall(f *fault, start int) (*fault, error) {
+// onHolder replaces a fault whose targets include the holder by the corresponding fault of the holder.
+func (c *call) onHolder(written span) {
 	var targets []string
-	for _, s := range f.on {
+	for _, s := range c.f.on {
 		targets = append(targets, s.String())
 	}
-	name := faultkind.OnHolder(f.kind.Name, targets)
+	name := faultkind.OnHolder(c.f.kind.Name, targets)
 	i := slices.IndexFunc(holderKinds, func(k kind) bool { return k.Name == name })
-	if i < 0 {
-		return nil, p.fail(start, "%s(%s) is not supported, because the holder is an instance of the application and no node: "+
-			"want crash(holder), pause(holder) or isolate(holder)", f.kind.Name, f.joinTargets(f.on))
+	if i < 0 || c.f.arrow {
+		c.fail(written.Pos, "%s(%s) is not supported, because the holder is an instance of the application and no node: "+
+			"want crash(holder), pause(holder) or isolate(holder)", c.f.kind.Name, c.f.joinTargets(c.f.on))
+		return
 	}
-	return &fault{kind: &holderKinds[i]}, p.expect(")", &holderKinds[i])
+	c.f = &fault{kind: &holderKinds[i]}
 }
 
 // awaitHolder polls until a contender holds the lock, so that a fault that is due during a handover is not lost.

@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -32,7 +32,7 @@ var shardKinds = []kind{
 			{"s2", "the destination; by default a random one", "another shard"},
 			{"100", "stop after this many slots; by default slots move until the fault is healed", "1 or more"},
 		},
-		shape: noTarget, measure: &measure{parse: (*parser).move, optional: true},
+		shape: noTarget, measure: &measure{check: (*call).move, optional: true},
 		inject: moveSlots,
 		search: search{Weight: 6, Role: faultkind.Sustained | faultkind.Resharding, Args: (*draw).TwoShards},
 		effect: faultkind.Unharmed,
@@ -44,32 +44,20 @@ type slotMover interface {
 	NewMigration() shard.Migration
 }
 
-// move parses two shards, a number of slots, or both.
-func (p *parser) move(f *fault) (err error) {
-	a := &f.amount
-	if after, _ := next(p.text, p.at); p.tok.kind != number || after.text != ")" {
-		if a.from, err = p.shardName(f.kind.usage()); err != nil {
-			return err
-		}
-		if err := p.expect(",", f.kind); err != nil {
-			return err
-		}
-		at := p.tok.pos
-		if a.to, err = p.shardName(f.kind.usage()); err != nil {
-			return err
-		}
-		if a.from == a.to {
-			return p.fail(at, "%s is both the source and the destination: want two shards, as in %s", a.to, f.kind.Example)
-		}
-		if !p.accept(",") {
-			return nil
+// move checks two shards, a number of slots, or both.
+func (c *call) move() (a amount) {
+	k := c.f.kind
+	if _, _, isNumber := numberIn(c.args[0]); len(c.args) > 1 || !isNumber {
+		a.from = c.shard(c.next(), k.usage())
+		to := c.next()
+		if a.to = c.shard(to, k.usage()); a.from == a.to {
+			c.fail(to.Pos, "%s is both the source and the destination: want two shards, as in %s", a.to, k.Example)
 		}
 	}
-	if a.n, err = strconv.Atoi(p.tok.text); err != nil || a.n < 1 {
-		return p.fail(p.tok.pos, "found %s instead of a number of slots: want %s", p.tok, f.kind.usage())
+	if len(c.args) > 0 {
+		a.n = c.integer(c.next(), math.MaxInt, "a number of slots", k.usage())
 	}
-	p.advance()
-	return nil
+	return a
 }
 
 // checkMove checks that the shards of a move exist.

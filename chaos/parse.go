@@ -2,10 +2,10 @@ package chaos
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"nines/bench"
+	"nines/internal/base/faultexpr"
 )
 
 // A SyntaxError reports why a text is not a valid fault.
@@ -42,141 +42,89 @@ func (e *SyntaxError) Error() string {
 // *[SyntaxError].
 func Parse(text string) (Fault, error) { return Timeout(0).Parse(text) }
 
-// continuationHint says what may follow f, for an error message.
-func continuationHint(f Fault) string {
-	switch f := f.(type) {
-	case *pointFault:
-		return "; put faults for the same failpoint inside at(…)"
-	case eachOf:
-		return "; each-of must be the whole fault of its step"
-	case oneOf:
-		return `, or continues with "," and the next fault`
-	case sequence:
-		return continuationHint(f[len(f)-1].fault)
+// Parse is like the function [Parse], but also accepts durations in election timeouts.
+func (t Timeout) Parse(text string) (Fault, error) {
+	c := &checker{text: text, timeout: t}
+	expr, mistake := faultexpr.Read(text)
+	if mistake != nil {
+		c.explain(mistake)
+		return nil, c.err
 	}
-	return `, or continues with "+" and a simultaneous fault, or with "," and the next fault`
+	if f := c.fault(expr); c.err == nil {
+		return f, nil
+	}
+	return nil, c.err
 }
 
-// fault parses a whole fault.
-func (p *parser) fault() (Fault, error) {
-	switch p.tok.text {
-	case failpointKind.Name:
-		return p.pointFault()
-	case eachOfName:
-		e, err := p.alternatives(eachOfName)
-		return eachOf(e), err
-	}
-	return p.sequence()
-}
+type span = faultexpr.Span
 
-// together parses one or more faults joined by "+", which are injected at the same time.
-func (p *parser) together() (Fault, error) {
-	var parts together
-	for more := true; more; more = p.accept("+") {
-		if n := len(parts); n > 0 && parts[n-1].kind.options != nil && p.tok.text == failpointKind.Name {
-			if err := p.trigger(parts[n-1]); err != nil {
-				return nil, err
-			}
-			continue
-		}
-		f, err := p.part()
-		if err != nil {
-			return nil, err
-		}
-		parts = append(parts, f)
-	}
-	if len(parts) == 1 {
-		return parts[0], nil
-	}
-	return parts, nil
-}
-
-// parser is a recursive-descent parser with one token of lookahead.
-type parser struct {
+// A checker turns the tree that package faultexpr has read into a [Fault]. It keeps the first error and continues, so
+// what its methods return after an error may be incomplete.
+type checker struct {
 	text    string
-	tok     token
-	at      int     // offset after tok
 	timeout Timeout // the value of the unit T
+	err     error
 
 	inPoint   bool // inside at(…) with a failpoint
 	inTrigger bool // inside at(…) with a step of planned maintenance
 }
 
-func (p *parser) advance() { p.tok, p.at = next(p.text, p.at) }
-
-// accept consumes the mark m if it is next.
-func (p *parser) accept(m string) bool {
-	if p.tok.kind != mark || p.tok.text != m {
-		return false
+func (c *checker) fail(pos int, format string, args ...any) {
+	if c.err == nil {
+		c.err = &SyntaxError{Text: c.text, Pos: pos, Msg: fmt.Sprintf(format, args...)}
 	}
-	p.advance()
-	return true
 }
 
-func (p *parser) fail(pos int, format string, args ...any) error {
-	return &SyntaxError{Text: p.text, Pos: pos, Msg: fmt.Errorf(format, args...).Error()}
+// instead reports that something stands in the place of what, and says what would be right.
+func (c *checker) instead(found span, what, want string) {
+	c.fail(found.Pos, "found %s instead of %s: want %s", c.show(found), what, want)
 }
 
-// part parses a single fault with its targets and arguments, such as delay(n1, 50ms).
-func (p *parser) part() (*fault, error) {
-	name := p.tok
-	k := kindOf(name.text)
+// show quotes a span for a message. For an empty span, that is the punctuation that follows it.
+func (c *checker) show(s span) string {
+	rest := strings.TrimSpace(c.text[s.Pos:])
 	switch {
-	case name.kind == endOfText:
-		return nil, p.fail(name.pos, "a fault is missing here: want one of %s", strings.Join(Names(), ", "))
-	case name.text == failpointKind.Name:
-		return nil, p.fail(name.pos, "%s must be the whole fault of its step, or follow restart or replace: want %s, where F may be several faults such as %s",
-			name.text, failpointKind.Usage[0], "kill(coordinator) + slow-sync(rest, 20ms)")
-	case name.text == eachOfName:
-		return nil, p.fail(name.pos, "each-of must be the whole fault of its step: want each-of(F, G), where F may be several faults such as %s", "kill(leader) + slow-sync(rest, 20ms)")
-	case name.text == oneOfName:
-		return nil, p.fail(name.pos, "%s must be the whole fault, or one part of a sequence: want one-of(F, G), where F may be several faults such as %s",
-			name.text, "kill(leader) + slow-sync(rest, 20ms)")
-	case k == nil:
-		return nil, p.fail(name.pos, "%w", bench.UnknownName("fault", name.text, Names()))
+	case rest == "":
+		return "the end of the text"
+	case s.Text == "":
+		return fmt.Sprintf("%.1q", rest)
+	case s.Text[0] == '"':
+		return s.Text
 	}
-	p.advance()
-	f := &fault{kind: k}
-	if err := p.expect("(", k); err != nil {
-		return nil, err
+	return `"` + s.Text + `"`
+}
+
+// explain reports a mistake in the punctuation, or an unknown name before it.
+func (c *checker) explain(m *faultexpr.Mistake) {
+	want := fmt.Sprintf("%q", m.Want)
+	if m.Want == `"` {
+		want = "a closing quotation mark"
 	}
-	if k.script {
-		if err := p.script(f); err != nil {
-			return nil, err
-		}
-		return f, p.expect(")", k)
-	}
-	start := p.tok.pos
-	if err := p.targets(f); err != nil {
-		return nil, err
-	}
-	if slices.ContainsFunc(f.on, func(s selector) bool { return s.role == holder }) {
-		return p.holderCall(f, start)
-	}
-	for _, s := range k.implied {
-		s.shard = f.on[0].shard // a follower's leader is in the same shard
-		f.on = append(f.on, s)
-	}
-	if err := p.options(f); err != nil {
-		return nil, err
-	}
-	if none := p.tok.kind == mark && p.tok.text == ")"; k.measure != nil && !(none && k.measure.optional) {
-		if none {
-			return nil, p.fail(p.tok.pos, "%s is missing an argument: want %s", k.Name, k.usage())
-		}
-		if k.shape != noTarget {
-			if err := p.expect(",", k); err != nil {
-				return nil, err
-			}
-		}
-		if err := k.measure.parse(p, f); err != nil {
-			return nil, err
+	switch name := m.Within; {
+	case m.Want == "" && m.Found.Text == "+":
+		c.fail(m.Found.Pos, `unexpected "+" after a duration: want the duration after all simultaneous faults, as in F + G for 2s`)
+	case m.Want == "":
+		c.fail(m.Found.Pos, `unexpected %s: a fault ends after ")", or continues with "+" and a simultaneous fault, or with "," and the next fault`, c.show(m.Found))
+	case name.Text == "":
+		c.fail(name.Pos, "a fault is missing here: want one of %s", strings.Join(Names(), ", "))
+	case name.Text == oneOfName, name.Text == eachOfName:
+		c.instead(m.Found, want, name.Text+"(F, G)")
+	case name.Text == failpointKind.Name:
+		c.instead(m.Found, want, failpointKind.usage()+" or "+triggerUsage)
+	default:
+		if k := c.kind(name); k != nil {
+			c.instead(m.Found, want, k.usage())
 		}
 	}
-	if err := p.options(f); err != nil {
-		return nil, err
+}
+
+// kind returns the kind with a name, or nil after reporting that there is none.
+func (c *checker) kind(name span) *kind {
+	k := kindOf(name.Text)
+	if k == nil {
+		c.fail(name.Pos, "%v", bench.UnknownName("fault", name.Text, Names()))
 	}
-	return f, p.expect(")", k)
+	return k
 }
 
 func kindOf(name string) *kind {
@@ -190,42 +138,47 @@ func kindOf(name string) *kind {
 
 func (k *kind) usage() string { return strings.Join(k.Usage, " or ") }
 
-// expect consumes the mark m, or returns an error.
-func (p *parser) expect(m string, k *kind) error {
-	if p.accept(m) {
-		return nil
-	}
-	return p.fail(p.tok.pos, "found %s instead of %q: want %s", p.tok, m, k.usage())
+// A call is a single fault, such as delay(n1, 50ms), whose arguments are being checked.
+type call struct {
+	*checker
+	f    *fault
+	args []span // those that are left
+	end  int    // the position of the closing parenthesis
 }
 
-// targets parses the targets in the syntax of the fault's kind.
-func (p *parser) targets(f *fault) error {
-	k, start := f.kind, p.tok.pos
-	switch k.shape {
-	case noTarget:
+// call checks a single fault. It returns nil if the kind is unknown.
+func (c *checker) call(source faultexpr.Source) *fault {
+	k := c.kind(source.Name)
+	if k == nil {
 		return nil
-	case meshes:
-		return p.meshes(f)
 	}
-	if err := p.target(f); err != nil {
-		return err
+	call := &call{checker: c, f: &fault{kind: k}, args: source.Args, end: source.End}
+	if k.script {
+		call.script()
+	} else {
+		call.targets()
+		call.options()
 	}
-	switch {
-	case p.tok.text == "->" && (k.shape == arrow || k.shape == targetOrArrow):
-		f.arrow = true
-		p.advance()
-		return p.target(f)
-	case k.shape == arrow:
-		return p.expect("->", k)
-	case k.shape == sides:
-		for p.accept("|") {
-			if err := p.target(f); err != nil {
-				return err
-			}
-		}
-		if len(f.on) < 2 && f.on[0].role != holder { // holderCall has better advice
-			return p.fail(start, "a partition needs at least two sides: want %s", k.usage())
-		}
+	f := call.f // the target holder replaces it
+	if m := f.kind.measure; m != nil && (len(call.args) > 0 || !m.optional) {
+		f.amount = m.check(call)
 	}
-	return nil
+	if len(call.args) > 0 {
+		c.fail(call.args[0].Pos, "%s has too many arguments: want %s", k.Name, f.kind.usage())
+	}
+	return f
 }
+
+// next takes the next argument.
+func (c *call) next() span {
+	if len(c.args) == 0 {
+		c.fail(c.end, "%s is missing an argument: want %s", c.f.kind.Name, c.f.kind.usage())
+		return span{Pos: c.end}
+	}
+	arg := c.args[0]
+	c.args = c.args[1:]
+	return arg
+}
+
+// notA reports that an argument is not what the fault takes.
+func (c *call) notA(arg span, what string) { c.instead(arg, what, c.f.kind.usage()) }

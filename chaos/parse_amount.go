@@ -1,8 +1,9 @@
 package chaos
 
 import (
+	"fmt"
 	"math"
-	"slices"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -12,227 +13,217 @@ import (
 
 // A measure is the syntax of a kind's arguments other than targets. A kind may declare its own.
 type measure struct {
-	parse    func(p *parser, f *fault) error // sets f.amount
-	optional bool                            // a fault may omit the arguments
+	check    func(c *call) amount // takes the arguments with [call.next]
+	optional bool                 // a fault may omit the arguments
 }
 
 var (
-	duration           = &measure{parse: (*parser).positiveDuration}                 // such as 20ms
-	period             = &measure{parse: (*parser).positiveDuration, optional: true} // such as 200ms
-	durationWithJitter = &measure{parse: (*parser).durationWithJitter}               // such as 50ms ± 10ms
-	offsetAndPeriod    = &measure{parse: (*parser).offsetAndPeriod}                  // such as 200ms, 50ms
-	percentAndDelay    = &measure{parse: (*parser).percentAndDelay}                  // such as 20%, 10ms
-	requestCount       = &measure{parse: (*parser).requestCount}                     // such as 20
-	cpuQuota           = &measure{parse: (*parser).quota}                            // such as 0.1
-
-	// percentage is a percentage, such as 20%.
-	percentage = &measure{parse: func(p *parser, f *fault) (err error) {
-		f.amount.percent, err = p.percent(f.kind)
-		return err
-	}}
-	// bandwidth is bytes per second, such as 1MB/s.
-	bandwidth = &measure{parse: func(p *parser, f *fault) (err error) {
-		f.amount.rate, err = p.rate(f.kind)
-		return err
-	}}
-	// driftRate is a signed percentage, such as +20%.
-	driftRate = &measure{parse: func(p *parser, f *fault) (err error) {
-		f.amount.drift, err = p.drift(f.kind)
-		return err
-	}}
-	// offset is a signed duration, such as -200ms.
-	offset = &measure{parse: func(p *parser, f *fault) (err error) {
-		f.amount.d, err = p.offset(f.kind)
-		return err
-	}}
-	// count is a number of nodes, such as 2.
-	count = &measure{parse: func(p *parser, f *fault) (err error) {
-		f.amount.n, err = p.count(f.kind.usage())
-		return err
-	}}
-	// freeSpace is a size, such as 64KiB.
-	freeSpace = &measure{optional: true, parse: func(p *parser, f *fault) (err error) {
-		f.amount.size, err = p.size(f.kind)
-		return err
-	}}
-	// processName is the name of a process, such as postgresql.
-	processName = &measure{optional: true, parse: func(p *parser, f *fault) (err error) {
-		f.amount.word, err = p.word(f.kind, "the name of a process")
-		return err
-	}}
-	// damage is a kind of file damage.
-	damage = &measure{optional: true, parse: func(p *parser, f *fault) (err error) {
-		f.amount.word, err = p.word(f.kind, bitflipWord+" or "+truncateWord, bitflipWord, truncateWord)
-		return err
-	}}
+	duration           = &measure{check: (*call).positiveDuration}                 // such as 20ms
+	period             = &measure{check: (*call).positiveDuration, optional: true} // such as 200ms
+	durationWithJitter = &measure{check: (*call).durationWithJitter}               // such as 50ms ± 10ms
+	offset             = &measure{check: (*call).offset}                           // such as -200ms
+	offsetAndPeriod    = &measure{check: (*call).offsetAndPeriod}                  // such as 200ms, 50ms
+	percentage         = &measure{check: (*call).percent}                          // such as 20%
+	percentAndDelay    = &measure{check: (*call).percentAndDelay}                  // such as 20%, 10ms
+	driftRate          = &measure{check: (*call).drift}                            // such as +20%
+	bandwidth          = &measure{check: (*call).rate}                             // such as 1MB/s
+	freeSpace          = &measure{check: (*call).size, optional: true}             // such as 64KiB
+	count              = &measure{check: (*call).nodeCount}                        // such as 2
+	requestCount       = &measure{check: (*call).requestCount}                     // such as 20
+	cpuQuota           = &measure{check: (*call).quota}                            // such as 0.1
+	processName        = &measure{check: (*call).processName, optional: true}      // such as postgresql
+	damage             = &measure{check: (*call).damage, optional: true}           // such as truncate
 )
 
-func (p *parser) positiveDuration(f *fault) (err error) {
-	f.amount.d, err = p.atLeast(f.kind, max(1, f.kind.minAmount))
-	return err
+var (
+	wordSyntax     = regexp.MustCompile(`^[A-Za-z_](?:-?\w|/\d)*$`)
+	quantitySyntax = regexp.MustCompile(`^(?:\S+|-?[\d.e]+\s+[\pL%]\S*)$`)
+)
+
+// compact returns a quantity without the space that may precede its unit, as in "20 ms". It returns "" if there are
+// other spaces: "50ms 10ms" lacks its ±, and must not be read as 60ms.
+func compact(s span) string {
+	if !quantitySyntax.MatchString(s.Text) {
+		return ""
+	}
+	return strings.Join(strings.Fields(s.Text), "")
 }
 
-func (p *parser) durationWithJitter(f *fault) (err error) {
-	if err := p.positiveDuration(f); err != nil {
-		return err
+// withoutPlus returns a quantity without the + that may mark it as positive.
+func withoutPlus(s span) span {
+	if before, after, ok := s.Cut("+"); ok && before.Text == "" && !strings.HasPrefix(after.Text, "-") {
+		return after
 	}
-	f.amount.jitter, err = p.jitter(f.kind, f.amount.d)
-	return err
+	return s
 }
 
-func (p *parser) offsetAndPeriod(f *fault) (err error) {
-	if err := p.positiveDuration(f); err != nil {
-		return err
-	}
-	if err := p.expect(",", f.kind); err != nil {
-		return err
-	}
-	f.amount.every, err = p.atLeast(f.kind, time.Millisecond)
-	return err
-}
-
-// word parses one of the given words, or any word if none is given.
-func (p *parser) word(k *kind, want string, accepted ...string) (string, error) {
-	t := p.tok
-	if t.kind != word || len(accepted) > 0 && !slices.Contains(accepted, t.text) {
-		return "", p.fail(t.pos, "found %s instead of %s: want %s", t, want, k.usage())
-	}
-	p.advance()
-	return t.text, nil
-}
-
-// jitter parses an optional ± and a duration.
-func (p *parser) jitter(k *kind, d time.Duration) (time.Duration, error) {
-	if !p.accept("±") && !p.accept("+-") {
-		return 0, nil
-	}
-	at := p.tok.pos
-	j, err := p.duration(k)
-	if err == nil && (j < 0 || j > d) {
-		err = p.fail(at, "%v ± %v could be negative: the jitter must be from 0 to %v", d, j, d)
-	}
-	return j, err
-}
-
-// offset parses a signed, nonzero duration.
-func (p *parser) offset(k *kind) (time.Duration, error) {
-	p.accept("+")
-	at := p.tok.pos
-	d, err := p.duration(k)
-	if err == nil && d == 0 {
-		err = p.fail(at, "%s by 0s would do nothing: want %s", k.Name, k.usage())
-	}
-	return d, err
-}
-
-// withUnit consumes a number and its unit. It accepts a space between them, as in "20 ms".
-func (p *parser) withUnit() string {
-	t := p.tok
-	if p.advance(); t.kind == number && lacksUnit(t.text) && p.tok.kind == word {
-		t.text += p.tok.text
-		p.advance()
-	}
-	return t.text
-}
-
-func lacksUnit(text string) bool { return strings.Trim(text, "+-.0123456789") == "" }
-
-func (p *parser) duration(k *kind) (time.Duration, error) {
-	t := p.tok
-	d, err := p.timeout.Time(p.withUnit())
+func (c *checker) duration(arg span, usage string) time.Duration {
+	d, err := c.timeout.Time(compact(arg))
 	if err != nil {
-		return 0, p.fail(t.pos, "found %s instead of a duration such as 20ms, 1.5s or 0.5T: want %s", t, k.usage())
+		c.instead(arg, "a duration such as 20ms, 1.5s or 0.5T", usage)
 	}
-	return d, nil
+	return d
 }
 
-// atLeast parses a duration with a lower bound.
-func (p *parser) atLeast(k *kind, least time.Duration) (time.Duration, error) {
-	at := p.tok.pos
-	d, err := p.duration(k)
+// atLeast checks a duration that is positive, and has a lower bound unless that is 0.
+func (c *call) atLeast(arg span, least time.Duration) time.Duration {
+	k := c.f.kind
+	d := c.duration(arg, k.usage())
+	switch {
+	case least > 0 && d < least:
+		c.fail(arg.Pos, "%s with %v: the duration must be at least %v", k.Name, d, least)
+	case d <= 0:
+		c.fail(arg.Pos, "%s by %v: the duration must be more than 0", k.Name, d)
+	}
+	return d
+}
+
+func (c *call) positiveDuration() amount { return amount{d: c.atLeast(c.next(), c.f.kind.minAmount)} }
+
+func (c *call) durationWithJitter() amount {
+	arg := c.next()
+	base, jitter, jitters := arg.Cut("±")
+	if !jitters {
+		base, jitter, jitters = arg.Cut("+-")
+	}
+	a := amount{d: c.atLeast(base, c.f.kind.minAmount)}
+	if jitters {
+		a.jitter = c.duration(jitter, c.f.kind.usage())
+	}
+	if a.jitter < 0 || a.jitter > a.d {
+		c.fail(jitter.Pos, "%v ± %v could be negative: the jitter must be from 0 to %[1]v", a.d, a.jitter)
+	}
+	return a
+}
+
+// offset checks a signed, nonzero duration.
+func (c *call) offset() amount {
+	arg, k := withoutPlus(c.next()), c.f.kind
+	d := c.duration(arg, k.usage())
+	if d == 0 {
+		c.fail(arg.Pos, "%s by 0s would do nothing: want %s", k.Name, k.usage())
+	}
+	return amount{d: d}
+}
+
+func (c *call) offsetAndPeriod() amount {
+	return amount{d: c.positiveDuration().d, every: c.atLeast(c.next(), time.Millisecond)}
+}
+
+func (c *call) percentAndDelay() amount {
+	return amount{percent: c.percent().percent, d: c.positiveDuration().d}
+}
+
+// percent checks a percentage in (0, 100].
+func (c *call) percent() amount {
+	arg := c.next()
+	x := c.percentage(arg, "20%")
+	if x <= 0 || x > 100 {
+		c.fail(arg.Pos, "%s is out of range: want more than 0%% and at most 100%%", arg.Text)
+	}
+	return amount{percent: x}
+}
+
+// drift checks a change of the clock rate in percent.
+func (c *call) drift() amount {
+	const least, most = -90, 900
+	arg := withoutPlus(c.next())
+	x := c.percentage(arg, "+20%")
+	if x == 0 || x < least || x > most {
+		c.fail(arg.Pos, "%s is out of range: want from %d%% to +%d%%, and not 0%%", arg.Text, least, most)
+	}
+	return amount{drift: x}
+}
+
+// percentage checks a number and %.
+func (c *call) percentage(arg span, such string) float64 {
+	x, isPercentage, ok := numberIn(arg)
+	switch {
+	case !ok:
+		c.notA(arg, "a percentage such as "+such)
+	case !isPercentage:
+		c.fail(arg.Pos, "%s has no percent sign: want a percentage, such as %s", arg.Text, such)
+	}
+	return x
+}
+
+// numberIn reads a finite number, which a percent sign may follow.
+func numberIn(arg span) (x float64, isPercentage, ok bool) {
+	text, isPercentage := strings.CutSuffix(compact(arg), "%")
+	x, err := strconv.ParseFloat(text, 64)
+	return x, isPercentage, err == nil && !math.IsInf(x, 0) && !math.IsNaN(x)
+}
+
+// integer checks a whole number from 1 to most.
+func (c *checker) integer(arg span, most int, what, want string) int {
+	n, err := strconv.Atoi(arg.Text)
+	if err != nil || n < 1 || n > most {
+		c.instead(arg, what, want)
+	}
+	return n
+}
+
+func (c *call) nodeCount() amount {
+	return amount{n: c.integer(c.next(), maxNodes, "a number of nodes", c.f.kind.usage())}
+}
+
+func (c *call) processName() amount {
+	arg := c.next()
+	if !wordSyntax.MatchString(arg.Text) {
+		c.notA(arg, "the name of a process")
+	}
+	return amount{word: arg.Text}
+}
+
+func (c *call) damage() amount {
+	arg := c.next()
+	if arg.Text != bitflipWord && arg.Text != truncateWord {
+		c.notA(arg, bitflipWord+" or "+truncateWord)
+	}
+	return amount{word: arg.Text}
+}
+
+// size checks a number of bytes, which must have a unit.
+func (c *call) size() amount {
+	arg := c.next()
+	n, err := quantity.Size(compact(arg))
+	switch lacksUnit := strings.Trim(arg.Text, "+-._0123456789") == ""; {
+	case err != nil || lacksUnit:
+		c.notA(arg, "a size such as 64KiB, 10MiB or 500B")
+	case n < 1:
+		c.fail(arg.Pos, "%s is out of range: want 1B or more, or omit the size for a disk with no free space", arg.Text)
+	}
+	return amount{size: n}
+}
+
+// maxRate is faster than any link. Higher rates would only be lost to rounding.
+const maxRate = 1e15
+
+// rate checks a number of bytes per second, such as 1.5MB/s.
+func (c *call) rate() amount {
+	arg := c.next()
+	x, err := quantity.Bandwidth(compact(arg))
+	bytes := math.Round(x)
 	switch {
 	case err != nil:
-	case least > 1 && d < least:
-		err = p.fail(at, "%s with %v: the duration must be at least %v", k.Name, d, least)
-	case d < least:
-		err = p.fail(at, "%s by %v: the duration must be more than 0", k.Name, d)
+		c.notA(arg, "a rate in B/s, kB/s, MB/s or GB/s, such as 1MB/s")
+	case bytes < 1 || bytes > maxRate:
+		c.fail(arg.Pos, "%s is out of range: want from 1B/s to %s", arg.Text, rateText(maxRate))
 	}
-	return d, err
+	return amount{rate: int64(bytes)}
 }
 
-// count parses a number of nodes.
-func (p *parser) count(want string) (int, error) {
-	t := p.tok
-	n, err := strconv.Atoi(t.text)
-	if t.kind != number || err != nil || n < 1 || n > maxNodes {
-		return 0, p.fail(t.pos, "found %s instead of a number of nodes: want %s", t, want)
-	}
-	p.advance()
-	return n, nil
-}
+// rateText uses decimal units, as is usual for networks.
+func rateText(bytes int64) string { return inLargestUnit(bytes, 1000, "B/s", "kB/s", "MB/s", "GB/s") }
 
-// percent parses a percentage in (0, 100].
-func (p *parser) percent(k *kind) (float64, error) {
-	t := p.tok
-	x, err := p.percentage(k, "20%")
-	if err == nil && (x <= 0 || x > 100) {
-		err = p.fail(t.pos, "%s%% is out of range: want more than 0%% and at most 100%%", t.text)
-	}
-	return x, err
-}
+func sizeText(bytes int64) string { return inLargestUnit(bytes, 1024, "B", "KiB", "MiB", "GiB") }
 
-// drift parses a change of the clock rate in percent.
-func (p *parser) drift(k *kind) (float64, error) {
-	const least, most = -90, 900
-	p.accept("+")
-	t := p.tok
-	x, err := p.percentage(k, "+20%")
-	if err == nil && (x == 0 || x < least || x > most) {
-		err = p.fail(t.pos, "%s%% is out of range: want from %d%% to +%d%%, and not 0%%", t.text, least, most)
+// inLargestUnit formats n in the largest unit that divides it. Each unit is factor times the one before.
+func inLargestUnit(n, factor int64, units ...string) string {
+	for len(units) > 1 && n%factor == 0 {
+		n, units = n/factor, units[1:]
 	}
-	return x, err
-}
-
-// percentage parses a number and %.
-func (p *parser) percentage(k *kind, such string) (float64, error) {
-	t := p.tok
-	x, err := strconv.ParseFloat(t.text, 64)
-	if t.kind != number || err != nil || math.IsInf(x, 0) || math.IsNaN(x) {
-		return 0, p.fail(t.pos, "found %s instead of a percentage such as %s: want %s", t, such, k.usage())
-	}
-	p.advance()
-	if !p.accept("%") {
-		return 0, p.fail(t.pos, "%s has no percent sign: want a percentage, such as %s", t.text, such)
-	}
-	return x, nil
-}
-
-// sizes are the units of size, largest first.
-var sizes = [...]struct {
-	unit  string
-	bytes int64
-}{{"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 10}, {"B", 1}}
-
-// size parses a number of bytes.
-func (p *parser) size(k *kind) (int64, error) {
-	t := p.tok
-	text := p.withUnit()
-	if n, err := quantity.Size(text); err == nil && !lacksUnit(text) {
-		if n < 1 {
-			return 0, p.fail(t.pos, "%s is out of range: want 1B or more, or omit the size for a disk with no free space", text)
-		}
-		return n, nil
-	}
-	return 0, p.fail(t.pos, "found %s instead of a size such as 64KiB, 10MiB or 500B: want %s", t, k.usage())
-}
-
-func sizeText(n int64) string {
-	for _, u := range sizes {
-		if n%u.bytes == 0 {
-			return strconv.FormatInt(n/u.bytes, 10) + u.unit
-		}
-	}
-	return ""
+	return fmt.Sprint(n, units[0])
 }
 
 // formatSigned formats a number with an explicit sign.

@@ -1,95 +1,82 @@
 package chaos
 
 import (
+	"regexp"
 	"slices"
 	"strings"
+
+	"nines/internal/base/command"
 )
 
-// script parses the arguments of run("…", heal="…", timeout=1m) and mark("…").
-func (p *parser) script(f *fault) error {
-	f.script = new(script)
-	at := p.tok.pos
-	if err := p.quoted(&f.script.text, f.kind); err != nil {
-		return err
-	}
-	if f.kind.Needs&CanRun == 0 {
-		if strings.TrimSpace(f.script.text) == "" || strings.Contains(f.script.text, "\n") {
-			return p.fail(at, "the text of a mark must be one non-empty line: want %s", f.kind.Example)
+// script checks the arguments of run("…", heal="…", timeout=1m) and mark("…").
+func (c *call) script() {
+	arg, k := c.next(), c.f.kind
+	s := &script{text: c.quoted(arg)}
+	c.f.script = s
+	if k.Needs&CanRun == 0 {
+		if strings.TrimSpace(s.text) == "" || strings.Contains(s.text, "\n") {
+			c.fail(arg.Pos, "the text of a mark must be one non-empty line: want %s", k.Example)
 		}
-		return nil
+		return
 	}
-	if err := p.addCommandTargets(f, f.script.text, at); err != nil {
-		return err
-	}
-	for p.accept(",") {
-		if err := p.option(f); err != nil {
-			return err
+	c.command(s.text, arg.Pos)
+	for len(c.args) > 0 {
+		switch name, value, ok := c.next().Cut("="); {
+		case !ok:
+			c.notA(name, "an option")
+		case name.Text == "heal" && s.heal == "":
+			s.heal = c.quoted(value)
+			c.command(s.heal, value.Pos)
+		case name.Text == "timeout" && s.timeout == 0:
+			var err error
+			if s.timeout, err = c.timeout.Time(compact(value)); err != nil || s.timeout <= 0 {
+				c.fail(value.Pos, "%s is not a valid timeout: want a duration such as 30s", c.show(value))
+			}
+		default:
+			c.fail(name.Pos, "option %s is unknown or repeated: want %s", c.show(name), k.usage())
 		}
 	}
-	return nil
 }
 
-// option parses heal="…" or timeout=1m.
-func (p *parser) option(f *fault) error {
-	name, s := p.tok, f.script
-	p.advance()
-	if err := p.expect("=", f.kind); err != nil {
-		return err
-	}
-	at := p.tok
-	switch {
-	case name.text == "heal" && s.heal == "":
-		if err := p.quoted(&s.heal, f.kind); err != nil {
-			return err
-		}
-		return p.addCommandTargets(f, s.heal, at.pos)
-	case name.text == "timeout" && s.timeout == 0:
-		d, err := p.timeout.Time(p.withUnit())
-		if err != nil || d <= 0 {
-			return p.fail(at.pos, "%s is not a valid timeout: want a duration such as 30s", at)
-		}
-		s.timeout = d
-		return nil
-	}
-	return p.fail(name.pos, "option %s is unknown or repeated: want %s", name, f.kind.usage())
-}
+// shellChars suggest that an argument is a shell script.
+const shellChars = " \t\n'\"|&;<>`$"
 
-// addCommandTargets adds the placeholders of a command to the fault's targets.
-func (p *parser) addCommandTargets(f *fault, text string, at int) error {
-	on, err := targetsIn(text, f.kind)
+// command checks the command at a position, and adds its placeholders to the fault's targets.
+func (c *call) command(text string, at int) {
+	words, err := command.Words(text)
 	if err != nil {
-		return p.fail(at, "%w", err)
+		c.fail(at, "%v", err)
 	}
-	for _, s := range on {
-		if !slices.ContainsFunc(f.on, func(o selector) bool { return o.String() == s.String() }) {
-			f.on = append(f.on, s)
+	for i, w := range words {
+		for _, found := range placeholderPattern.FindAllStringSubmatch(w, -1) {
+			if i == 0 {
+				c.fail(at, "%s cannot be the command itself: want an executable first", found[0])
+			}
+			if strings.ContainsAny(w, shellChars) {
+				c.fail(at, "%s is inside a string that a shell may interpret: pass it as an argument, as in sh -c 'kubectl delete pod $1' sh %[1]s", found[0])
+			}
+			s := c.selector(span{Text: found[1], Pos: at + strings.Index(c.text[at:], found[0]) + 1})
+			if s.role == holder || s.String() != found[1] { // argv finds the nodes of a placeholder by its text
+				c.fail(at, "%s names no node: want a placeholder such as {leader} or {n2}", found[0])
+			}
+			if !slices.ContainsFunc(c.f.on, func(o selector) bool { return o.String() == s.String() }) {
+				c.f.on = append(c.f.on, s)
+			}
 		}
 	}
-	return nil
 }
 
-var unquoter = strings.NewReplacer(`\\`, `\`, `\"`, `"`)
+var (
+	quotationSyntax = regexp.MustCompile(`(?s)^"((?:[^"\\]|\\.)*)"$`)
+	unquoter        = strings.NewReplacer(`\\`, `\`, `\"`, `"`)
+)
 
-// quoted parses a quoted string.
-func (p *parser) quoted(into *string, k *kind) error {
-	if p.tok.kind != quotation {
-		return p.fail(p.tok.pos, `found %s instead of a quoted string: want %s`, p.tok, k.usage())
+// quoted checks a quoted string, and returns its value.
+func (c *call) quoted(arg span) string {
+	found := quotationSyntax.FindStringSubmatch(arg.Text)
+	if found == nil {
+		c.notA(arg, "a quoted string")
+		return ""
 	}
-	*into = unquoter.Replace(p.tok.text[1 : len(p.tok.text)-1])
-	p.advance()
-	return nil
-}
-
-// quotationLen returns the length of a quoted string with backslash escapes, or 0 if it is not
-// terminated.
-func quotationLen(s string) int {
-	for n := 1; n < len(s); n++ {
-		switch s[n] {
-		case '\\':
-			n++
-		case '"':
-			return n + 1
-		}
-	}
-	return 0
+	return unquoter.Replace(found[1])
 }

@@ -7,182 +7,146 @@ import (
 	"strings"
 
 	"nines/bench"
+	"nines/internal/base/faultexpr"
 )
 
-// target parses one selector and adds it to the fault's targets.
-func (p *parser) target(f *fault) error {
-	s, err := p.selector(f.kind)
-	f.on = append(f.on, s)
-	return err
+// targets checks the targets in the syntax of the fault's kind.
+func (c *call) targets() {
+	f, k := c.f, c.f.kind
+	if k.shape == noTarget {
+		return
+	}
+	if len(c.args) == 0 {
+		c.args = []span{{Pos: c.end}} // the message then lists the targets
+	}
+	if k.shape == meshes {
+		for len(c.args) > 0 {
+			f.on = append(f.on, c.mesh(c.next()))
+		}
+		return
+	}
+	arg := c.next()
+	written, between := arg.Targets()
+	for _, t := range written {
+		f.on = append(f.on, c.selector(t))
+	}
+	f.arrow = between == faultexpr.Arrow
+	isArrow := f.arrow && len(written) == 2
+	switch {
+	case slices.ContainsFunc(f.on, func(s selector) bool { return s.role == holder }):
+		c.onHolder(arg)
+		return
+	case k.shape == sides && between != faultexpr.Sides:
+		c.fail(arg.Pos, "a partition needs at least two sides: want %s", k.usage())
+	case k.shape == arrow && !isArrow:
+		c.notA(arg, "a source and a destination")
+	case len(written) > 1 && (k.shape == oneTarget || k.shape == targetOrArrow && !isArrow):
+		c.notA(arg, "one target")
+	}
+	for _, s := range k.implied {
+		s.shard = f.on[0].shard // a follower's leader is in the same shard
+		f.on = append(f.on, s)
+	}
 }
 
-func (p *parser) selector(k *kind) (selector, error) {
-	t := p.tok
-	if t.kind == mark && t.text == "{" {
-		return p.list(k)
+// selector checks one target.
+func (c *call) selector(t span) selector {
+	k := c.f.kind
+	if members, ok := t.Inside("{", "}"); ok {
+		return c.listed(members.Split(","), func(member span, n int) { c.fail(member.Pos, "n%d is listed twice", n) })
 	}
-	if t.kind != word {
-		return selector{}, p.fail(t.pos, "found %s instead of a target: want %s, where a target is one of %s",
-			t, k.usage(), strings.Join(targetNames(), ", "))
-	}
-	if k.rolling && t.text == rollingWord {
-		p.advance()
-		return selector{role: rolling}, nil
-	}
-	if t.text == holderWord.Name {
-		p.advance()
-		return selector{role: holder}, nil
-	}
-	if t.text == Clients {
+	switch {
+	case t.Text == rollingWord && k.rolling:
+		return selector{role: rolling}
+	case t.Text == holderWord.Name:
+		return selector{role: holder}
+	case t.Text == Clients:
 		if !k.clients {
-			return selector{}, p.fail(t.pos, "%s does not apply to the clients: want nodes, or a network fault such as partition(leader | clients)", k.Name)
+			c.fail(t.Pos, "%s does not apply to the clients: want nodes, or a network fault such as partition(leader | clients)", k.Name)
 		}
-		p.advance()
-		return selector{role: clients}, nil
+		return selector{role: clients}
 	}
+	name, rest := t.Word()
+	qualifier, qualified := rest.Inside("(", ")")
 	for _, w := range countedRoles {
-		if w.Name == t.text {
-			p.advance()
-			return p.counted(k, w.Name, w.role)
+		if w.Name == name.Text {
+			if !qualified {
+				c.fail(rest.Pos, "%s needs a number of nodes: want %[1]s(2)", w.Name)
+			}
+			return selector{role: w.role, count: c.integer(qualifier, maxNodes, "a number of nodes", w.Name+"(2)")}
 		}
 	}
 	for _, w := range roleWords {
-		if w.Name == t.text {
-			if w.at && !p.inPoint {
-				return selector{}, p.fail(t.pos, "%s is only valid at a failpoint, as in at(prepared, kill(%s))", t, w.Name)
-			}
-			p.advance()
-			return p.ofShard(k, w.Name, w.role)
+		switch {
+		case w.Name != name.Text:
+		case w.at && !c.inPoint:
+			c.fail(t.Pos, "%q is only valid at a failpoint, as in at(prepared, kill(%[1]s))", w.Name)
+		case qualified && w.role.takesShard():
+			return selector{role: w.role, shard: c.shard(qualifier, w.Name+"(s2)")}
+		case rest.Text == "":
+			return selector{role: w.role}
 		}
 	}
-	n, err := p.node()
-	return selector{role: listed, nodes: []int{n}}, err
+	return selector{role: listed, nodes: []int{c.node(t)}}
 }
 
-// ofShard parses the optional shard after a role, such as the (s2) in leader(s2).
-func (p *parser) ofShard(k *kind, name string, r role) (selector, error) {
-	if !r.takesShard() || !p.accept("(") {
-		return selector{role: r}, nil
+var shardSyntax = regexp.MustCompile(`^` + faultexpr.ShardName + `$`)
+
+func (c *checker) shard(name span, want string) string {
+	if !shardSyntax.MatchString(name.Text) {
+		c.instead(name, "the name of a shard", want)
 	}
-	shard, err := p.shardName(name + "(s2)")
-	if err != nil {
-		return selector{}, err
-	}
-	return selector{role: r, shard: shard}, p.expect(")", k)
+	return name.Text
 }
 
-// shardNamePattern matches the name of a shard. Users and servers choose those, so one may span several tokens.
-const shardNamePattern = `\w[\w.-]*`
-
-var leadingShardName = regexp.MustCompile(`^` + shardNamePattern)
-
-func (p *parser) shardName(want string) (string, error) {
-	name := leadingShardName.FindString(p.text[p.tok.pos:])
-	if name == "" {
-		return "", p.fail(p.tok.pos, "found %s instead of the name of a shard: want %s", p.tok, want)
-	}
-	p.at = p.tok.pos + len(name)
-	p.advance()
-	return name, nil
-}
-
-// list parses a set of nodes, such as {n1, n3}.
-func (p *parser) list(k *kind) (selector, error) {
+// listed checks a set of nodes, and calls repeated for a node that it already has.
+func (c *call) listed(members []span, repeated func(member span, n int)) selector {
 	s := selector{role: listed}
-	p.advance()
-	for {
-		at := p.tok.pos
-		n, err := p.node()
-		if err != nil {
-			return s, err
-		}
+	for _, member := range members {
+		n := c.node(member)
 		if slices.Contains(s.nodes, n) {
-			return s, p.fail(at, "n%d is listed twice", n)
+			repeated(member, n)
 		}
 		s.nodes = append(s.nodes, n)
-		if !p.accept(",") {
-			break
-		}
 	}
 	slices.Sort(s.nodes)
-	return s, p.expect("}", k)
+	return s
 }
 
-// meshes parses comma-separated lists of connected nodes, such as "n1-n2-n3, n4-n2".
-func (p *parser) meshes(f *fault) error {
-	for {
-		t, s := p.tok, selector{role: listed}
-		names := strings.Split(t.text, "-")
-		if t.kind != word || len(names) < 2 || slices.ContainsFunc(names, func(name string) bool { return digitsOf(name) == "" }) {
-			return p.fail(t.pos, "found %s instead of a group of connected nodes, such as n1-n2: want %s", t, f.kind.usage())
+var (
+	meshSyntax = regexp.MustCompile(`^n\d+(?:-n\d+)+$`)
+	nodeSyntax = regexp.MustCompile(`^(?:n|node\s+)(\d+)$`)
+)
+
+// mesh checks a list of connected nodes, such as n1-n2-n3.
+func (c *call) mesh(arg span) selector {
+	if !meshSyntax.MatchString(arg.Text) {
+		c.notA(arg, "a group of connected nodes, such as n1-n2")
+	}
+	return c.listed(arg.Split("-"), func(_ span, n int) { c.fail(arg.Pos, "n%d appears twice in %q", n, arg.Text) })
+}
+
+// node checks a reference to one node, such as "n2" or "node 2", and returns its number.
+func (c *call) node(t span) int {
+	switch digits := nodeSyntax.FindStringSubmatch(t.Text); {
+	case digits != nil:
+		n, err := strconv.Atoi(digits[1])
+		if err != nil || n < 1 || n > maxNodes {
+			c.fail(t.Pos, "there is no node %s: nodes are numbered from 1 (n1, n2, …)", digits[1])
 		}
-		for _, name := range names {
-			n, err := p.numbered(t, name)
-			if err != nil {
-				return err
-			}
-			if slices.Contains(s.nodes, n) {
-				return p.fail(t.pos, "n%d appears twice in %s", n, t)
-			}
-			s.nodes = append(s.nodes, n)
+		return n
+	case t.Text == holderWord.Name:
+		c.fail(t.Pos, "the holder is no node, so it cannot be in a list: want a fault of its own, as in crash(holder) + crash(n1)")
+	default:
+		name, rest := t.Word()
+		_, qualified := rest.Inside("(", ")")
+		if wordSyntax.MatchString(t.Text) || qualified && name.Text != "" && !slices.Contains(targetNames(), name.Text) {
+			c.fail(t.Pos, "%v", bench.UnknownName("target", name.Text, targetNames()))
 		}
-		slices.Sort(s.nodes)
-		f.on = append(f.on, s)
-		p.advance()
-		if !p.accept(",") {
-			return nil
-		}
+		c.instead(t, "a target", c.f.kind.usage()+", where a target is one of "+strings.Join(targetNames(), ", "))
 	}
-}
-
-// node parses a reference to one node, such as "n2" or "node 2".
-func (p *parser) node() (int, error) {
-	t := p.tok
-	name := t.text
-	p.advance()
-	if t.text == "node" && p.tok.kind == number {
-		name = "n" + p.tok.text
-		p.advance()
-	}
-	return p.numbered(t, name)
-}
-
-// numbered returns the number in a node name, such as 2 for n2.
-func (p *parser) numbered(t token, name string) (int, error) {
-	digits := digitsOf(name)
-	if name == holderWord.Name {
-		return 0, p.fail(t.pos, "the holder is no node, so it cannot be in a list: want a fault of its own, as in crash(holder) + crash(n1)")
-	}
-	if digits == "" {
-		return 0, p.fail(t.pos, "%w", bench.UnknownName("target", name, targetNames()))
-	}
-	n, err := strconv.Atoi(digits)
-	if err != nil || n < 1 || n > maxNodes {
-		return 0, p.fail(t.pos, "there is no node %s: nodes are numbered from 1 (n1, n2, …)", digits)
-	}
-	return n, nil
-}
-
-// digitsOf returns the digits of a name such as n2, or "" for any other name.
-func digitsOf(name string) string {
-	digits, isNode := strings.CutPrefix(name, "n")
-	if !isNode || strings.Trim(digits, "0123456789") != "" {
-		return ""
-	}
-	return digits
+	return 0
 }
 
 // maxNodes bounds the node numbers in a fault. It exceeds the size of any cluster.
 const maxNodes = 1000
-
-// counted parses the number of nodes after a role, such as the (2) in random(2).
-func (p *parser) counted(k *kind, name string, r role) (selector, error) {
-	if !p.accept("(") {
-		return selector{}, p.fail(p.tok.pos, "%s needs a number of nodes: want %s(2)", name, name)
-	}
-	n, err := p.count(name + "(2)")
-	if err != nil {
-		return selector{}, err
-	}
-	return selector{role: r, count: n}, p.expect(")", k)
-}

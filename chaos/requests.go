@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 
 	"nines/bench"
@@ -45,15 +44,8 @@ type requester interface {
 var errNoRequester = errors.New("requests and read-keys need a cluster that nines starts, a workload other than messages, " +
 	"no load agents, no retry policy, and the route nodes")
 
-func (p *parser) requestCount(f *fault) error {
-	t := p.tok
-	n, err := strconv.Atoi(t.text)
-	if t.kind != number || err != nil || n < 1 || n > maxRequests {
-		return p.fail(t.pos, "found %s instead of a number from 1 to %d: want %s", t, maxRequests, f.kind.usage())
-	}
-	p.advance()
-	f.amount.n = n
-	return nil
+func (c *call) requestCount() amount {
+	return amount{n: c.integer(c.next(), maxRequests, fmt.Sprintf("a number from 1 to %d", maxRequests), c.f.kind.usage())}
 }
 
 func sendRequests(_ context.Context, t Target, f *fault, on [][]int) (Injected, error) {

@@ -11,6 +11,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/command"
+	"nines/internal/base/faultexpr"
 )
 
 // A script holds the arguments of a user-defined fault: run("…") or mark("…").
@@ -42,36 +43,7 @@ func quote(text string) string { return `"` + quoter.Replace(text) + `"` }
 
 // placeholderPattern matches node placeholders, such as {leader}, in a command.
 var placeholderPattern = regexp.MustCompile(
-	`\{([a-z][a-z0-9-]*(?:\(\d+\))?|(?:leader|follower|shard)\(` + shardNamePattern + `\))(\.address)?\}`)
-
-// shellChars suggest that an argument is a shell script.
-const shellChars = " \t\n'\"|&;<>`$"
-
-// targetsIn validates a command and returns the selectors of its placeholders.
-func targetsIn(text string, k *kind) (on []selector, err error) {
-	words, err := command.Words(text)
-	if err != nil {
-		return nil, err
-	}
-	for i, w := range words {
-		for _, found := range placeholderPattern.FindAllStringSubmatch(w, -1) {
-			if i == 0 {
-				return nil, fmt.Errorf("%s cannot be the command itself: want an executable first", found[0])
-			}
-			if strings.ContainsAny(w, shellChars) {
-				return nil, fmt.Errorf("%s is inside a string that a shell may interpret: pass it as an argument, as in sh -c 'kubectl delete pod $1' sh %s", found[0], found[0])
-			}
-			p := &parser{text: found[1]}
-			p.advance()
-			s, err := p.selector(k)
-			if err != nil {
-				return nil, err
-			}
-			on = append(on, s)
-		}
-	}
-	return on, nil
-}
+	`\{([a-z][a-z0-9-]*(?:\(\d+\))?|(?:leader|follower|shard)\(` + faultexpr.ShardName + `\))(\.address)?\}`)
 
 // A podNamer is a cluster whose nodes are Kubernetes pods. Commands get the pods' names.
 type podNamer interface{ PodName(node string) string }

@@ -62,6 +62,12 @@ func TestParseScript(t *testing.T) {
 	}
 }
 
+func TestCommandAtFailpointTakesItsRoles(t *testing.T) {
+	if err := Check(must(t, `at(voted, run("echo {coordinator} {participant}"))`), 3); err != nil {
+		t.Error(err)
+	}
+}
+
 // intervalOf runs a fault and returns its interval. It heals the fault after a moment or, with interrupt,
 // cancels the run once the fault is active.
 func intervalOf(t *testing.T, text string, interrupt bool) bench.Interval {

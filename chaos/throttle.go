@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -41,22 +40,19 @@ var throttleKinds = []kind{{
 
 func quotaRange() string { return fmt.Sprintf("%v to %v", faultkind.MinQuota, faultkind.MaxQuota) }
 
-// quota parses a number of CPUs.
-func (p *parser) quota(f *fault) error {
-	t := p.tok
-	x, err := strconv.ParseFloat(t.text, 64)
-	if t.kind != number || err != nil {
-		return p.fail(t.pos, "found %s instead of a number of CPUs such as 0.1: want %s", t, f.kind.usage())
+// quota checks a number of CPUs.
+func (c *call) quota() amount {
+	arg := c.next()
+	x, isPercentage, ok := numberIn(arg)
+	switch {
+	case !ok:
+		c.notA(arg, "a number of CPUs such as 0.1")
+	case isPercentage:
+		c.fail(arg.Pos, "%s is a percentage: want a number of CPUs, such as 0.1 for 10%% of one CPU", arg.Text)
+	case x < faultkind.MinQuota || x > faultkind.MaxQuota:
+		c.fail(arg.Pos, "%s is out of range: want %s CPUs, or the fault pause for no CPU time at all", arg.Text, quotaRange())
 	}
-	p.advance()
-	if p.accept("%") {
-		return p.fail(t.pos, "%s%% is a percentage: want a number of CPUs, such as 0.1 for 10%% of one CPU", t.text)
-	}
-	if inRange := x >= faultkind.MinQuota && x <= faultkind.MaxQuota; !inRange {
-		return p.fail(t.pos, "%s is out of range: want %s CPUs, or the fault pause for no CPU time at all", t.text, quotaRange())
-	}
-	f.amount.quota = x
-	return nil
+	return amount{quota: x}
 }
 
 // throttleFault finds its host as a [siteFault] does, but heals each injection by itself and has measured evidence.

@@ -16,8 +16,7 @@ func TestOnlyFaultexprReadsFaults(t *testing.T) {
 
 // mayReadFaults are the packages that take the text of a fault apart.
 var mayReadFaults = []string{
-	"chaos",                   // it checks what a user wrote
-	"internal/base/faultexpr", // it reads what chaos printed
+	"internal/base/faultexpr", // it is the parser
 	"internal/base/redact",    // it hides secrets within quotes, also in text that is not yet a valid fault
 }
 

@@ -1,5 +1,5 @@
-// Package faultexpr reads the text of a fault as package chaos prints it, and the patterns of rates files. No other
-// package takes that text apart, except for chaos.Parse, which checks what a user wrote.
+// Package faultexpr is the one parser of faults. It reads what users write, which package chaos then checks, what
+// trials record, and the patterns of rates files. No other package takes that text apart.
 //
 // An expression says what was asked for. For what an injection did, call faultrecord.Parts.
 package faultexpr
@@ -26,6 +26,7 @@ type Call struct {
 	Targets []Target
 	Between Separator // between the targets; "" unless there are several
 	Args    []string  // the other arguments, as written
+	Source  Source
 }
 
 // A Separator stands between the targets of a call.
@@ -39,12 +40,16 @@ const (
 )
 
 // An Annotation is mark("…"). It injects nothing, so it is no [Call].
-type Annotation struct{ Quoted string }
+type Annotation struct {
+	Quoted string
+	Source Source
+}
 
 // An At is a fault that waits for a failpoint or, within a [Together], for a step of an operation.
 type At struct {
 	Point string // such as "prepared" or "catch-up 2"
 	Stage
+	Source Source
 }
 
 // A Together is two or more faults that are injected at the same time.
@@ -54,6 +59,7 @@ type Together []Expr
 type Choice struct {
 	Name         string
 	Alternatives []Expr
+	Source       Source
 }
 
 // A Sequence is stages that follow each other. It has two or more, or one with a duration.
@@ -63,6 +69,8 @@ type Sequence []Stage
 type Stage struct {
 	Fault Expr
 	Lasts string // such as "for 2s" or "until ack"; "" for the remaining time, or a share of it
+
+	Keyword, Limit Span // the two parts of Lasts in the text that was read
 }
 
 // An Opaque is text that is not in the fault language, such as the name that another tool gave a fault.

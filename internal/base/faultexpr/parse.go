@@ -7,50 +7,118 @@ import (
 	"nines/internal/base/faultkind"
 )
 
-// Parse reads the text of a fault. It never fails: what is not in the fault language is [Opaque].
-func Parse(text string) Expr {
-	var stages Sequence
-	for _, part := range split(text, ",") {
-		stage, ok := parseStage(part, 0)
-		if !ok {
-			return Opaque(text)
-		}
-		stages = append(stages, stage)
-	}
-	if len(stages) == 1 && stages[0].Lasts == "" {
-		return stages[0].Fault
-	}
-	return stages
+// Read reads a fault that a user wrote, with this grammar:
+//
+//	fault    = stage { "," stage }
+//	stage    = together [ ( "for" | "until" ) limit ]
+//	together = term { "+" term }
+//	term     = "at" "(" argument "," stage ")" |
+//	           ( "one-of" | "each-of" ) "(" together { "," together } ")" |
+//	           name "(" [ argument { "," argument } ] ")"
+//
+// An argument is any text with balanced brackets and quotation marks. Package chaos checks the names, the arguments,
+// the limits, and which terms may be nested.
+func Read(text string) (Expr, *Mistake) {
+	p := newParser(text)
+	e := p.fault()
+	return e, p.mistake
 }
+
+// A Mistake is the first place at which a text does not follow the grammar.
+type Mistake struct {
+	Found  Span   // empty at the end of the text
+	Want   string // the punctuation that is missing; "" for the end of a stage
+	Within Span   // the name of the term that lacks the punctuation
+}
+
+// Parse reads the text of a recorded fault. It never fails: what is not in the fault language is [Opaque].
+func Parse(text string) Expr {
+	p := newParser(text)
+	p.recorded = true
+	if e := p.fault(); p.mistake == nil {
+		return e
+	}
+	return Opaque(text)
+}
+
+// A parser is a recursive-descent parser. After a mistake it has no text left, so that all its loops end.
+type parser struct {
+	rest     Span
+	recorded bool // another tool may have named the fault, so that prose such as "restart (planned)" is no call
+	depth    int
+	mistake  *Mistake
+}
+
+func newParser(text string) *parser { return &parser{rest: Span{Text: text}.slice(0, len(text))} }
 
 // maxDepth bounds the work for foreign text. The fault language nests three levels deep.
 const maxDepth = 8
 
-func parseStage(text string, depth int) (s Stage, ok bool) {
-	for _, word := range []string{" for ", " until "} {
-		if at := index(text, word); at >= 0 {
-			s.Lasts = strings.TrimSpace(text[at:])
-			text = text[:at]
-			break
-		}
+func (p *parser) fail(want string, within Span) {
+	if p.mistake == nil {
+		p.mistake = &Mistake{Found: p.rest.first(), Want: want, Within: within}
 	}
-	s.Fault, ok = parseTogether(text, depth)
-	return s, ok && !strings.ContainsAny(s.Lasts, `(){}"`)
+	p.rest.Text = ""
 }
 
-func parseTogether(text string, depth int) (Expr, bool) {
-	var all Together
-	for _, part := range split(text, "+") {
-		term, ok := parseTerm(part, depth)
-		if !ok {
-			return nil, false
-		}
-		all = append(all, term)
+// take consumes n bytes.
+func (p *parser) take(n int) (taken Span) {
+	taken, p.rest = p.rest.slice(0, n), p.rest.slice(n, len(p.rest.Text))
+	return taken
+}
+
+func (p *parser) accept(mark string) bool {
+	ok := strings.HasPrefix(p.rest.Text, mark)
+	if ok {
+		p.take(len(mark))
 	}
-	if len(all) == 1 {
-		return all[0], true
+	return ok
+}
+
+func (p *parser) expect(mark string, within Span) {
+	if !p.accept(mark) {
+		p.fail(mark, within)
 	}
-	return all, true
+}
+
+// list reads one or more items with a separator between them.
+func list[T any](p *parser, separator string, item func() T) []T {
+	items := []T{item()}
+	for p.accept(separator) {
+		items = append(items, item())
+	}
+	return items
+}
+
+func (p *parser) fault() Expr {
+	stages := list(p, ",", p.stage)
+	if p.rest.Text != "" {
+		p.fail("", Span{})
+	}
+	if len(stages) == 1 && stages[0].Lasts == "" {
+		return stages[0].Fault
+	}
+	return Sequence(stages)
+}
+
+var leadingLimit = regexp.MustCompile(`^[^,+(){}"]*`)
+
+func (p *parser) stage() Stage {
+	s := Stage{Fault: p.together()}
+	if word, rest := p.rest.Word(); word.Text == "for" || word.Text == "until" {
+		p.rest = rest
+		s.Keyword, s.Limit = word, p.take(len(leadingLimit.FindString(rest.Text)))
+		s.Lasts = strings.TrimSpace(word.Text + " " + s.Limit.Text)
+	}
+	return s
+}
+
+func (p *parser) together() Expr {
+	terms := list(p, "+", p.term)
+	if len(terms) == 1 {
+		return terms[0]
+	}
+	return Together(terms)
 }
 
 var (
@@ -59,73 +127,75 @@ var (
 	quotationOrCall = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[a-z-]+\(`)
 )
 
-// parseTerm reads text of the form name(…).
-func parseTerm(text string, depth int) (Expr, bool) {
-	start := len(callStart.FindString(text))
-	if start == 0 || depth > maxDepth || start+index(text[start:], ")") != len(text)-1 || start == len(text) {
-		return nil, false
+func (p *parser) term() Expr {
+	name, rest := p.rest.Word()
+	if name.Text == "" || p.depth > maxDepth || p.recorded && !callStart.MatchString(p.rest.Text) {
+		p.fail("(", name)
+		return nil
 	}
-	name := text[:start-1]
-	inside := strings.TrimSpace(text[start : len(text)-1])
-	switch name {
-	case markName:
-		return Annotation{Quoted: inside}, true
+	p.rest = rest
+	p.expect("(", name)
+	p.depth++
+	source := Source{Name: name}
+	argument := func() Span { return p.argument(name) }
+	closed := func() Source {
+		p.depth--
+		source.End = p.rest.Pos
+		p.expect(")", name)
+		return source
+	}
+	switch name.Text {
 	case atName:
-		return parseAt(split(inside, ","), depth+1)
+		source.Args = []Span{argument()}
+		p.expect(",", name)
+		return At{Point: source.Args[0].Text, Stage: p.stage(), Source: closed()}
 	case oneOfName, eachOfName:
-		return parseChoice(name, split(inside, ","), depth+1)
+		return Choice{Name: name.Text, Alternatives: list(p, ",", p.together), Source: closed()}
 	}
-	return parseCall(name, inside), true
+	if !strings.HasPrefix(p.rest.Text, ")") {
+		source.Args = list(p, ",", argument)
+	}
+	if name.Text == markName {
+		return Annotation{Quoted: strings.Join(textsOf(source.Args), ", "), Source: closed()}
+	}
+	return callOf(closed())
 }
 
-func parseAt(args []string, depth int) (Expr, bool) {
-	if len(args) != 2 {
-		return nil, false
+func (p *parser) argument(within Span) Span {
+	end, unclosed := scan(p.rest.Text, ",")
+	arg := p.take(end)
+	if unclosed != "" {
+		p.fail(unclosed, within)
 	}
-	stage, ok := parseStage(args[1], depth)
-	return At{Point: args[0], Stage: stage}, ok
+	return arg
 }
 
-func parseChoice(name string, args []string, depth int) (Expr, bool) {
-	c := Choice{Name: name}
-	for _, arg := range args {
-		alternative, ok := parseTogether(arg, depth)
-		if !ok {
-			return nil, false
+// callOf tells the targets of a call from its other arguments.
+func callOf(s Source) Call {
+	untargeted := Call{Kind: s.Name.Text, Args: textsOf(s.Args), Source: s}
+	where := faultkind.SignatureOf(s.Name.Text).Targets
+	if len(s.Args) == 0 || where == faultkind.NoArgument {
+		return untargeted
+	}
+	c := Call{Kind: s.Name.Text, Args: untargeted.Args[1:], Source: s}
+	var written []Span
+	if written, c.Between = s.Args[0].Targets(); where == faultkind.EveryArgument && len(s.Args) > 1 {
+		written, c.Between, c.Args = s.Args, Comma, nil
+	}
+	for _, t := range written {
+		if !targetSyntax.MatchString(t.Text) {
+			return untargeted
 		}
-		c.Alternatives = append(c.Alternatives, alternative)
+		c.Targets = append(c.Targets, Target(t.Text))
 	}
-	return c, true
+	return c
 }
 
-func parseCall(kind, inside string) Call {
-	c := Call{Kind: kind}
-	if inside == "" {
-		return c
+func textsOf(spans []Span) (texts []string) {
+	for _, s := range spans {
+		texts = append(texts, s.Text)
 	}
-	c.Args = split(inside, ",")
-	written, between, others := c.Args[:1], Separator(""), c.Args[1:]
-	switch where := faultkind.SignatureOf(kind).Targets; {
-	case where == faultkind.NoArgument:
-		return c
-	case where == faultkind.EveryArgument:
-		written, between, others = c.Args, Comma, nil
-	case index(c.Args[0], "|") >= 0:
-		written, between = split(c.Args[0], "|"), Sides
-	case index(c.Args[0], "->") >= 0:
-		written, between = split(c.Args[0], "->"), Arrow
-	}
-	var targets []Target
-	for _, text := range written {
-		if !targetSyntax.MatchString(text) {
-			return c
-		}
-		targets = append(targets, Target(text))
-	}
-	if len(targets) == 1 {
-		between = ""
-	}
-	return Call{Kind: kind, Targets: targets, Between: between, Args: others}
+	return texts
 }
 
 // mentioned returns the faults within other text, such as kill(n1) in "kill(n1) during the backup".
@@ -137,48 +207,12 @@ func mentioned(text string) (faults []Expr) {
 		}
 		end := at[1]
 		if text[at[0]] != '"' {
-			closing := index(text[end:], ")")
-			if closing < 0 {
-				return faults
-			}
-			end += closing + 1
-			if term, ok := parseTerm(text[at[0]:end], 0); ok {
+			closing, _ := scan(text[end:])
+			end = min(end+closing+1, len(text))
+			if term := Parse(text[at[0]:end]); !is[Opaque](term) {
 				faults = append(faults, term)
 			}
 		}
 		text = text[end:]
 	}
-}
-
-// split divides text at the separators that [index] finds, and trims the spaces of each part.
-func split(text, separator string) (parts []string) {
-	for {
-		at := index(text, separator)
-		if at < 0 {
-			return append(parts, strings.TrimSpace(text))
-		}
-		parts = append(parts, strings.TrimSpace(text[:at]))
-		text = text[at+len(separator):]
-	}
-}
-
-// index returns the first position of a separator outside of all brackets and quoted strings, or -1.
-func index(text, separator string) int {
-	depth, quoted := 0, false
-	for i := 0; i < len(text); i++ {
-		switch c := text[i]; {
-		case quoted && c == '\\':
-			i++
-		case c == '"':
-			quoted = !quoted
-		case quoted:
-		case depth == 0 && strings.HasPrefix(text[i:], separator):
-			return i
-		case c == '(' || c == '{':
-			depth++
-		case c == ')' || c == '}':
-			depth--
-		}
-	}
-	return -1
 }

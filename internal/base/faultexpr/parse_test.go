@@ -24,6 +24,7 @@ func TestParse(t *testing.T) {
 		calls string
 	}{
 		{"crash(leader(s1))", Call{}, "crash[leader(s1)][]"},
+		{"crash(leader(eu-1.a))", Call{}, "crash[leader(eu-1.a)][]"},
 		{"drift(random(1), +20%)", Call{}, "drift[random(1)][+20%]"},
 		{"delay({n1, n2} -> rest, 50ms ± 10ms)", Call{}, "delay[{n1, n2} rest][50ms ± 10ms]"},
 		{"links(n1-n2, n2-n3)", Call{}, "links[n1-n2 n2-n3][]"},
@@ -40,6 +41,7 @@ func TestParse(t *testing.T) {
 		{"nemesis start-partition", Opaque(""), ""},
 		{"down for the backup, again", Opaque(""), ""},
 		{"manual kill(leader(s1)) by the operator", Opaque(""), "kill[leader(s1)][]"},
+		{"restart (planned)", Opaque(""), ""},
 		{"kill(", Opaque(""), ""},
 		{"", Opaque(""), ""},
 	} {
@@ -47,6 +49,18 @@ func TestParse(t *testing.T) {
 		if reflect.TypeOf(e) != reflect.TypeOf(c.shape) || describeCalls(e) != c.calls || e.String() != c.text {
 			t.Errorf("%s is read as the %T %s, with the calls %s", c.text, e, e, describeCalls(e))
 		}
+	}
+}
+
+func TestReadKeepsPositions(t *testing.T) {
+	e, mistake := Read(" delay ( n1->n2 , 5ms ) for  2s, ring()")
+	if mistake != nil {
+		t.Fatal(mistake)
+	}
+	first := e.(Sequence)[0]
+	want := Source{Name: Span{"delay", 1}, Args: []Span{{"n1->n2", 9}, {"5ms", 18}}, End: 22}
+	if got := first.Fault.(Call).Source; !reflect.DeepEqual(got, want) || first.Limit != (Span{"2s", 29}) {
+		t.Errorf("got %v for %v, want %v for 2s at byte 29", got, first.Limit, want)
 	}
 }
 

@@ -159,4 +159,7 @@ func (a At) Step() (action string, numbered bool) {
 }
 
 // IsSetting reports whether an argument of a call has the form name=value.
-func IsSetting(arg string) bool { return index(arg, "=") >= 0 }
+func IsSetting(arg string) bool {
+	_, _, ok := Span{Text: arg}.Cut("=")
+	return ok
+}

@@ -10,10 +10,13 @@ import (
 // A Target selects nodes, as do leader, leader(s1), random(2), n1 and {n1, n2}.
 type Target string
 
+// ShardName is the pattern of the name of a shard. Users and servers choose those.
+const ShardName = `\w[\w.-]*`
+
 const nodeNames = `n\d+|\{n\d+(?:, n\d+)*\}`
 
 var (
-	targetSyntax = regexp.MustCompile(`^(?:\{[^{}]*\}|[\w*]+(?:-\w+)*(?:\([\w*]+\))?)$`)
+	targetSyntax = regexp.MustCompile(`^(?:\{[^{}]*\}|[\w*]+(?:-\w+)*(?:\((?:[\w*]+|` + ShardName + `)\))?)$`)
 	listSyntax   = regexp.MustCompile(`^(?:` + nodeNames + `)$`)
 	nameSyntax   = regexp.MustCompile(`\b[ns]\d+\b`)
 )
