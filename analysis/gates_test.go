@@ -161,7 +161,6 @@ func TestUnhealthyBaseline(t *testing.T) {
 	}
 }
 
-// A summary.json from an earlier release lists no impacts, so each of its checks affects every metric.
 func TestChecksWithoutScopeAffectEverything(t *testing.T) {
 	s := Summary{Gates: []Gate{{Name: GateLag}, {Name: GateFinished, Pass: true}}, Episodes: make([]Episode, 1)}
 	if got := names(s.ChecksAffecting("out_ms", 30_000, &s.Episodes[0])); !slices.Equal(got, []string{GateLag}) {

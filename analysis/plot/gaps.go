@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"golang.org/x/image/font"
@@ -25,11 +26,9 @@ func Gaps(all []analysis.Summary) Chart {
 		Caption: "In a full outage, no request succeeded on any node. Write downtime is the total time in which no write succeeded, " +
 			"counting a write that was later lost as failed. Bars are medians, and whiskers show the resolution. " +
 			"An arrow or a + marks a lower bound. Lost writes are totals, and are stated only if some may have been lost.",
-		Basis: gapsBasis(rows, systems),
-		Alt:   gapsAlt(rows),
-		keys: func(Format) []legendEntry {
-			return []legendEntry{afterInjection.key(), afterHealing.key(), allWrites.key()}
-		},
+		Basis:  gapsBasis(rows, systems),
+		Alt:    gapsAlt(rows),
+		keys:   func(Format) []legendEntry { return gapKeys(rows) },
 		axes:   axisNames{x: "downtime"},
 		height: func(f Format) vg.Length { return rowsHeight(layOutGaps(rows, f), f) },
 		body:   func(dc draw.Canvas, f Format) { drawGaps(dc, f, rows) },
@@ -48,7 +47,21 @@ var (
 	allWrites      = gapKind{"write downtime", "writes: ", 0.42}
 )
 
-func (k gapKind) key() legendEntry { return areaKey(k.name, muted, k.opacity) }
+// gapKeys returns the legend entries of the kinds that occur.
+func gapKeys(rows []gapRow) (keys []legendEntry) {
+	for _, k := range []gapKind{afterInjection, afterHealing, allWrites} {
+		if k.occursIn(rows) {
+			keys = append(keys, areaKey(k.name, muted, k.opacity))
+		}
+	}
+	return keys
+}
+
+func (k gapKind) occursIn(rows []gapRow) bool {
+	return slices.ContainsFunc(rows, func(r gapRow) bool {
+		return slices.ContainsFunc(r.bars, func(b gapBar) bool { return b.gapKind == k })
+	})
+}
 
 type gapBar struct {
 	gapKind
@@ -108,8 +121,12 @@ func gapsBasis(rows []gapRow, systems []System) string {
 			least, most = min(least, len(r.bars[0].Samples)), max(most, len(r.bars[0].Samples))
 		}
 	}
+	resolution := probePeriod(systems)
+	if allWrites.occursIn(rows) { // every second probe is a write
+		resolution += ", and twice that for writes"
+	}
 	return basis(humanize.Counts(least, most, "episode")+" per row",
-		noInterval+": a dot is "+dotMeaning(most)+", and the tables have the intervals", probePeriod(systems))
+		noInterval+": a dot is "+dotMeaning(most)+", and the tables have the intervals", resolution)
 }
 
 // gapLine is the height of a bar or a note, in multiples of the text size.

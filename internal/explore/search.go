@@ -76,9 +76,6 @@ func (s *Search) Run(ctx context.Context) error {
 		return err
 	}
 	defer os.RemoveAll(s.scratch())
-	for _, f := range s.State.Violations() { // earlier releases did not record it
-		f.Confirmed = f.Confirmed || f.Reproduced > 0
-	}
 	limit := s.State.Shrinking + s.ShrinkBudget
 	s.fresh, s.finished = s.State.unfinished(), make(map[uint64]finishedTrial)
 	s.repeats = make(repeats)

@@ -104,10 +104,10 @@ func TestResume(t *testing.T) {
 	}
 }
 
-// Earlier releases recorded neither the confirmation of a finding nor the time scale.
+// Earlier releases did not record the time scale.
 func TestResumeOfAnEarlierRelease(t *testing.T) {
 	s := newSearch(t, "etcd", &fakeRunner{needs: []string{"isolate("}})
-	f := &Finding{Class: Safety, Kind: "durable", Title: "lost write", Dir: "durable", Plan: scheduleOf(s.Space, 1, 3), Runs: 10, Reproduced: 4}
+	f := &Finding{Class: Safety, Kind: "durable", Title: "lost write", Dir: "durable", Plan: scheduleOf(s.Space, 1, 3), Runs: 10, Reproduced: 4, Confirmed: true}
 	s.First, s.State.Started, s.State.Findings = true, 3, []*Finding{f}
 	if err := s.Run(t.Context()); err != nil || s.State.Started != 3 || !f.Shrunk || f.Plan.FaultCount() != 1 {
 		t.Errorf("%v: %+v, %+v", err, s.State, f)

@@ -210,8 +210,8 @@ func (o outage) describe(t *analysis.Summary) string {
 	for _, e := range slices.Backward(t.Episodes) {
 		if e.NA == "" && e.Start <= o.Start+o.Length/2 {
 			s.WriteString(", after " + faultstages.Name(e.Fault))
-			if section.FaultNodes(&e) != "" {
-				s.WriteString(" on " + section.FaultNodes(&e))
+			if e.Targets != "" {
+				s.WriteString(" on " + e.Targets)
 			}
 			break
 		}

@@ -244,7 +244,7 @@ func everyEpisode(run *view.Run, step view.Step) Table {
 	t := newTable("Every episode", 2, nameColumn("trial"), numberColumn("injected at"), nameColumn("nodes"))
 	t.addColumns(EstimateOnly, shown)
 	t.eachListed(run, step, func(e *metric.Episode) {
-		t.addValues(view.Injections{Episodes: []metric.Episode{*e}}, shown, trialCell(e.Trial), exact(metric.Milliseconds, e.Start), text(FaultNodes(e.Episode)))
+		t.addValues(view.Injections{Episodes: []metric.Episode{*e}}, shown, trialCell(e.Trial), exact(metric.Milliseconds, e.Start), text(e.Targets))
 		if e.Error != "" {
 			t.note(fmt.Sprintf("%s: the injection failed: %s.", TrialName(e.Trial), e.Error))
 		}

@@ -51,6 +51,7 @@ func Hostile() []analysis.Summary {
 		for j := range s.Episodes {
 			s.Episodes[j].Fault, s.Episodes[j].Evidence, s.Episodes[j].Error = names[0], names[1], names[2]
 			s.Episodes[j].Nodes = []string{names[0], names[1]}
+			s.Episodes[j].Targets = names[0] + " " + names[1]
 		}
 	}
 	return all

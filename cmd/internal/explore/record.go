@@ -112,7 +112,17 @@ func readRecord(dir string) (*record, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
+	r.migrate()
 	return r, nil
+}
+
+// migrate fills in what earlier releases did not record, for a search that is resumed or merged.
+func (r *record) migrate() {
+	for _, search := range r.Searches {
+		for _, f := range search.Violations() {
+			f.Confirmed = f.Confirmed || f.Reproduced > 0
+		}
+	}
 }
 
 func (r *record) checkSystems(s *scenario.Scenario) error {
