@@ -265,13 +265,6 @@ func TestNoCPUInVirtualTime(t *testing.T) {
 	if r := Row(&s); s.PerOp.CPU == s.PerOp.CPU || r.CPU == r.CPU || r.LagP99 == r.LagP99 {
 		t.Errorf("CPU %v, lag %v of a trial in virtual time, want none", r.CPU, r.LagP99)
 	}
-	for _, line := range BenchLines([]Summary{s}) {
-		for _, v := range line.Values {
-			if v.Unit == "cpu-us/op" && v.Value == v.Value || v.Unit == "ops/s" {
-				t.Errorf("benchmark line with %v %s", v.Value, v.Unit)
-			}
-		}
-	}
 }
 
 // A violation by a transaction invalidates the trial, and its witness survives a JSON round trip.

@@ -18,13 +18,6 @@ func (s *Summary) Voids(g *Gate) bool {
 	})
 }
 
-// Withholds reports whether a metric must not be shown or compared, because it is a latency and the
-// trial shared the machine with others. The metric is named as in [Summary.ChecksAffecting].
-func (s *Summary) Withholds(metric string) bool {
-	group, _ := flaws.GroupOf(metric)
-	return validity.Withholds(&s.Facts, group)
-}
-
 // FailedFromContention returns the failed validity checks that concurrent trials may have caused. These
 // concern the load generator and the time before the first fault, so repeating the trial does not select
 // for a good failover. If the CPUs were saturated, they include the checks that invalidate the whole trial,

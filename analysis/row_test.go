@@ -11,6 +11,7 @@ import (
 
 	"nines/analysis/internal/availability"
 	"nines/analysis/internal/recordtest"
+	"nines/analysis/internal/speed"
 	"nines/analysis/internal/verdict"
 	"nines/bench"
 	"nines/internal/test/golden"
@@ -166,5 +167,18 @@ func TestFirstViolation(t *testing.T) {
 		}
 		recordtest.WantNumbers(t, why, "4")
 		messages.Check(t, "four violations", why)
+	}
+}
+
+func TestRowMarksAWeakPercentile(t *testing.T) {
+	firm := Analyze(recordtest.StallTrial(), Options{})
+	firm.Independent = nil
+	weak := firm
+	weak.Independent = []speed.Independent{{Of: "response", Q: 0.99, N: 20, Need: 368}, {Of: "service", Q: 0.999, N: 20, Need: 3688}, {Of: "response", Q: 0.5, N: 900, Need: 6}}
+	if r := Row(&weak); !slices.Equal(r.Weak, []string{"response_p99_ms"}) || r.ResponseP99 != r.ResponseP99 {
+		t.Errorf("weak %q, p99 %v", r.Weak, r.ResponseP99)
+	}
+	if r := Row(&firm); len(r.Weak) > 0 {
+		t.Errorf("weak %q", r.Weak)
 	}
 }

@@ -30,7 +30,6 @@ func TestEdges(t *testing.T) {
 			}
 			row := Row(&s)
 			row.Cells()
-			BenchLines([]Summary{s})
 		})
 	}
 	s := analyzedEdges()["all unknown"]

@@ -97,7 +97,7 @@ func watchHTTP(t *testing.T, flags ...string) *watchRecord {
 		t.Fatal(err)
 	}
 	defer file.Close()
-	rows, err := project.ReadCSV(watch.OutagesFile, file)
+	rows, _, err := project.ReadCSV(watch.OutagesFile, file)
 	found := false
 	for _, row := range rows {
 		found = found || row.Fault == watch.Unmarked && row.Outage >= 0.6

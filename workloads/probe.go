@@ -9,10 +9,6 @@ import (
 	"nines/results"
 )
 
-// ProbeKey returns the probe key of a node, which is outside the key range of every workload. In a
-// sharded system, a node has one probe key per shard.
-func ProbeKey(node int) uint64 { return shard.ProbeKey(node) }
-
 // FollowShards makes the probes that are created later cover the shards of a cluster. While current returns nil,
 // those of Config.Owner apply. It is an implementation detail of nines.
 func (w *Workload) FollowShards(current func() *shard.Map) {

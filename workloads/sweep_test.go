@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"nines/bench"
+	"nines/internal/measurement/shard"
 )
 
 func TestPreloadAndFinalCoverEveryKeyOnce(t *testing.T) {
@@ -34,8 +35,8 @@ func TestPreloadAndFinalCoverEveryKeyOnce(t *testing.T) {
 			}
 		}
 		for node := range 3 {
-			if read[ProbeKey(node)] != 1 {
-				t.Errorf("node %d: %d reads of the probe key", node, read[ProbeKey(node)])
+			if read[shard.ProbeKey(node)] != 1 {
+				t.Errorf("node %d: %d reads of the probe key", node, read[shard.ProbeKey(node)])
 			}
 		}
 	}
@@ -44,9 +45,9 @@ func TestPreloadAndFinalCoverEveryKeyOnce(t *testing.T) {
 func TestProbesAlternate(t *testing.T) {
 	w := workload(t, "ycsb-c", Config{Users: 5, ValueSize: 16})
 	for i, op := range take(w.Probe(2), 10) {
-		want := bench.Op{Kind: bench.Write, Key: ProbeKey(2), Arg: op.Arg, Size: 16, User: 7}
+		want := bench.Op{Kind: bench.Write, Key: shard.ProbeKey(2), Arg: op.Arg, Size: 16, User: 7}
 		if i%2 == 1 {
-			want = bench.Op{Kind: bench.Read, Key: ProbeKey(2), User: 7}
+			want = bench.Op{Kind: bench.Read, Key: shard.ProbeKey(2), User: 7}
 		}
 		if op != want {
 			t.Errorf("probe %d is %+v, want %+v", i, op, want)

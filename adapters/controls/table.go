@@ -1,7 +1,6 @@
 package controls
 
 import (
-	"fmt"
 	"slices"
 
 	"nines/adapters/commit"
@@ -151,17 +150,3 @@ func half() *float64 {
 
 // inDoubtTicks is how many 5 ms ticks a broken participant stays in doubt before it commits.
 const inDoubtTicks = 6
-
-// Lookup returns the control whose broken system has the given name.
-func Lookup(name string) (Control, error) {
-	all := All()
-	var names []string
-	for _, c := range all {
-		names = append(names, c.Name)
-	}
-	i := slices.Index(names, name)
-	if i < 0 {
-		return Control{}, fmt.Errorf("the host %s: %w", Host, bench.UnknownName("negative control", name, names))
-	}
-	return all[i], nil
-}

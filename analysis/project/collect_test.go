@@ -142,14 +142,14 @@ func TestConcurrentFaults(t *testing.T) {
 
 func TestReadCSV(t *testing.T) {
 	messages := golden.Open(t)
-	got, err := ReadCSV("o.csv", strings.NewReader("class, outage_s\nkill(leader),1.5\n\"partition(a, b)\", 0\n"))
+	got, _, err := ReadCSV("o.csv", strings.NewReader("class, outage_s\nkill(leader),1.5\n\"partition(a, b)\", 0\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if len(got) != 2 || got[0].Fault != "kill(leader)" || got[0].Outage != 1.5 || !math.IsNaN(got[0].Duration) || got[1].Fault != "partition(a, b)" || got[1].Outage != 0 {
 		t.Errorf("%+v", got)
 	}
-	got, err = ReadCSV("o.csv", strings.NewReader("censored,duration_s,outage_s,class\ntrue,2,2,a\n,,1,a\nfalse,3,1,a\n"))
+	got, _, err = ReadCSV("o.csv", strings.NewReader("censored,duration_s,outage_s,class\ntrue,2,2,a\n,,1,a\nfalse,3,1,a\n"))
 	if err != nil || len(got) != 3 || got[0] != (Episode{Fault: "a", Duration: 2, Outage: 2, Censored: true}) || got[1].Censored || got[2] != (Episode{Fault: "a", Duration: 3, Outage: 1}) {
 		t.Errorf("%+v, %v", got, err)
 	}
@@ -168,7 +168,7 @@ func TestReadCSV(t *testing.T) {
 		"class,outage_s,duration_s\na,1,0\n":   "duration_s",
 		"class,outage_s,censored\na,1,maybe\n": "censored",
 	} {
-		_, err := ReadCSV("o.csv", strings.NewReader(text))
+		_, _, err := ReadCSV("o.csv", strings.NewReader(text))
 		messagetest.Error(t, messages, text, err, mentions)
 	}
 }
@@ -181,7 +181,7 @@ func TestFormsOfOutages(t *testing.T) {
 		"Class;Outage_s;remark\nkill(leader);2,5;at night\nkill(leader);3;\n;;\n",
 		"Last winter,\n\nclass,outage_s\nkill(leader),2.5\n,\nkill(leader),3\n",
 	} {
-		got, err := ReadCSV("o", strings.NewReader(text))
+		got, _, err := ReadCSV("o", strings.NewReader(text))
 		if err != nil || len(got) != 2 || got[0].Outage != 2.5 || got[1].Outage != 3 || got[0].Fault != "kill(leader)" {
 			t.Errorf("%q: %+v, %v", text, got, err)
 		}
@@ -198,13 +198,13 @@ func TestNotesOnOutages(t *testing.T) {
 		"class,outage_ms\nkill(leader),2.5\n":                             "2.5 outage_s",
 		"class,outage_ms\nkill(leader),2500\n":                            "",
 	} {
-		got, notes, err := ReadCSVNoted("o", strings.NewReader(text))
+		got, notes, err := ReadCSV("o", strings.NewReader(text))
 		if err != nil || len(got) != 1 || (len(notes) > 0) != (values != "") {
 			t.Errorf("%q: %+v, %q, %v", text, got, notes, err)
 		}
 		messagetest.Check(t, messages, text, strings.Join(notes, "\n"), values)
 	}
-	_, err := ReadCSV("o", strings.NewReader("class,outage_s\n"+strings.Repeat("a,1\n", maxOutages+1)))
+	_, _, err := ReadCSV("o", strings.NewReader("class,outage_s\n"+strings.Repeat("a,1\n", maxOutages+1)))
 	messagetest.Error(t, messages, "too many", err, "100000")
 }
 
@@ -220,7 +220,7 @@ func FuzzReadCSV(f *testing.F) {
 	f.Add("class,outage_s\nkill(leader),1.5\n")
 	f.Add("censored,duration_s,outage_s,class\ntrue,2,2,a\n,,1,a\n")
 	f.Fuzz(func(t *testing.T, text string) {
-		episodes, err := ReadCSV("f", strings.NewReader(text))
+		episodes, _, err := ReadCSV("f", strings.NewReader(text))
 		if err != nil {
 			if !strings.HasPrefix(err.Error(), "f:") {
 				t.Fatalf("the error does not name the file: %v", err)

@@ -28,20 +28,14 @@ var columns = []table.Column{
 	colNodesDown: {Name: "nodes_down", Optional: true},
 }
 
-// ReadCSV reads outages that were measured by other means, one per row, below a header row. The columns
-// are class and outage_s (or outage_ms, and so on), and optionally duration_s, the fault's duration,
-// censored, which is true if the outage is only a lower bound, and nodes_down, the number of stopped voters.
-// Errors give the file and line.
-func ReadCSV(name string, r io.Reader) ([]Episode, error) {
-	out, _, err := ReadCSVNoted(name, r)
-	return out, err
-}
-
 // maxOutages limits the number of rows in a file.
 const maxOutages = 100_000
 
-// ReadCSVNoted is like [ReadCSV], and also returns notes on ignored content and suspicious units.
-func ReadCSVNoted(name string, r io.Reader) (out []Episode, notes []string, err error) {
+// ReadCSV reads outages that were measured by other means, one per row, below a header row. The columns
+// are class and outage_s (or outage_ms, and so on), and optionally duration_s, the fault's duration,
+// censored, which is true if the outage is only a lower bound, and nodes_down, the number of stopped voters.
+// Errors give the file and line. The notes are on ignored content and suspicious units.
+func ReadCSV(name string, r io.Reader) (out []Episode, notes []string, err error) {
 	book := &table.Book{File: name}
 	t := table.NewReader(r, book)
 	places, others := t.Header(columns)

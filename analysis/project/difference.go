@@ -20,7 +20,7 @@ type Difference struct {
 	Unlike []string
 }
 
-// Compare compares two systems by their expected downtime, whereas [Longer] compares their best and worst cases.
+// Compare compares two systems by their expected downtime.
 // Systems in virtual time cannot be compared with those in real time.
 func Compare(p, q *Projection) Difference { return compareAt(p, q, Level) }
 

@@ -28,24 +28,15 @@ import (
 // Correlated failures (a rack, a bad release) make this a lower bound. Ford et al. (OSDI 2010) found
 // that a large part of node failures comes in bursts.
 type Overlap struct {
-	Rate float64 // failures per node per year
-	Mean float64 // mean repair time in seconds
-	N    int
-
 	Share  float64 // fraction of time without a quorum
 	Losses float64 // quorum losses per year
 }
 
-// NewOverlap computes the overlap for n nodes.
-func NewOverlap(n int, rate, mean float64) Overlap {
-	return overlapOf(quorum.Majority().For(n), rate, mean)
-}
-
-// overlapOf generalizes [Overlap] to any quorum. The service is also down while it has no leader and too few voters
-// to elect one.
+// overlapOf generalizes [Overlap] to any quorum, for the failures per node per year and the mean repair time in seconds.
+// The service is also down while it has no leader and too few voters to elect one.
 func overlapOf(q quorum.Sizes, rate, mean float64) Overlap {
 	n := q.Voters
-	o := Overlap{Rate: rate, Mean: mean, N: n}
+	var o Overlap
 	load := rate * mean / Year
 	u := load / (1 + load)
 	down := make([]float64, n+1) // the probability that exactly k voters are down
@@ -90,14 +81,6 @@ func leaderless(down []float64, elect int, load float64) []float64 {
 		x[k] += ofNext[k] * x[k+1]
 	}
 	return x
-}
-
-// Outage returns the mean length of a quorum loss in seconds, or 0 if there are none.
-func (o Overlap) Outage() float64 {
-	if o.Losses == 0 {
-		return 0
-	}
-	return o.Share * Year / o.Losses
 }
 
 func binomial(n, k int) float64 {

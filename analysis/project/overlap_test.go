@@ -4,6 +4,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
+
+	"nines/internal/base/quorum"
 )
 
 // The overlap matches hand-computed values. Each of three nodes fails twice per year of uptime, and a
@@ -13,15 +15,15 @@ import (
 //	share  = 3·u²·(1-u) + u³ = (3·100 + 1)/101³ = 301/1030301
 //	losses = 3·w·2·u·(1-u) = 6·(2/1.01)·100/10201, where w = 2/1.01
 func TestOverlap(t *testing.T) {
-	o := NewOverlap(3, 2, Year/200)
+	o := overlapOf(quorum.Majority().For(3), 2, Year/200)
 	near(t, "share", Figure(o.Share), 301.0/1030301, 1e-12)
 	near(t, "losses", Figure(o.Losses), 12/1.01*100/10201, 1e-12)
 	// A loss ends when the first of two is repaired, which is after m/2 if repairs are exponential; a
 	// third failure meanwhile makes it a little longer.
-	if d := o.Outage() / (Year / 200); d < 0.5 || d > 0.51 {
+	if d := o.Share * Year / o.Losses / (Year / 200); d < 0.5 || d > 0.51 {
 		t.Errorf("a loss lasts %v repairs", d)
 	}
-	if z := NewOverlap(5, 0, 100); z.Share != 0 || z.Outage() != 0 {
+	if z := overlapOf(quorum.Majority().For(5), 0, 100); z.Share != 0 || z.Losses != 0 {
 		t.Errorf("nodes that never fail: %+v", z)
 	}
 }
@@ -39,7 +41,7 @@ func TestOverlapSimulated(t *testing.T) {
 	}{{3, Exponential(Year / 100)}, {3, Constant(Year / 100)}, {3, lognormal}, {4, Exponential(Year / 50)}, {5, lognormal}} {
 		const rate, years = 4.0, 60_000
 		share, losses := play(c.n, rate, c.r, years)
-		o := NewOverlap(c.n, rate, c.r.Mean())
+		o := overlapOf(quorum.Majority().For(c.n), rate, c.r.Mean())
 		near(t, c.r.String()+": share of time", Figure(share), o.Share, 0.06)
 		near(t, c.r.String()+": losses a year", Figure(losses), o.Losses, 0.06)
 	}

@@ -90,7 +90,7 @@ type Projection struct {
 	LeftOut    []string     `json:"left_out,omitempty"`
 	Next       []Advice     `json:"next"` // what to measure next, the most useful first
 
-	draws []classDraws // per-class Monte Carlo draws, for [Compare] and [Longer]
+	draws []classDraws // per-class Monte Carlo draws, for [Compare]
 	open  bool         // some measured outages are beyond the range, so To is no upper bound
 }
 

@@ -147,7 +147,7 @@ func TestImportedQuorumLosses(t *testing.T) {
 		"a refuted rule":    {"majority", "zone,8,8,2\nzone,20,600,2\n", false, 10, false},
 		"no outage":         {"majority", "zone,0,8,2\n", false, 0, false},
 	} {
-		rows, err := ReadCSV("o.csv", strings.NewReader("class,outage_s,duration_s,nodes_down\n"+strings.Repeat(c.rows, 20)))
+		rows, _, err := ReadCSV("o.csv", strings.NewReader("class,outage_s,duration_s,nodes_down\n"+strings.Repeat(c.rows, 20)))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -24,7 +24,7 @@ func contradictions(p *Projection) []string {
 
 // The records are those of a system that survives any one crash.
 func TestContradictedQuorumIsNamedAndFollowed(t *testing.T) {
-	rows, err := ReadCSV("o.csv", strings.NewReader("class,outage_s,duration_s\n"+strings.Repeat("crash(leader),11,120\ncrash(follower),0,120\n", 4)))
+	rows, _, err := ReadCSV("o.csv", strings.NewReader("class,outage_s,duration_s\n"+strings.Repeat("crash(leader),11,120\ncrash(follower),0,120\n", 4)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +83,7 @@ func TestUnreplicatedShardsHaveNoOverlap(t *testing.T) {
 }
 
 func TestRecoveryRefutesOnlyTheSameLoss(t *testing.T) {
-	rows, err := ReadCSV("o.csv", strings.NewReader("class,outage_s,duration_s,nodes_down\n"+strings.Repeat("zone,8,8,2\nzone,20,600,1\n", 20)))
+	rows, _, err := ReadCSV("o.csv", strings.NewReader("class,outage_s,duration_s,nodes_down\n"+strings.Repeat("zone,8,8,2\nzone,20,600,1\n", 20)))
 	if err != nil {
 		t.Fatal(err)
 	}

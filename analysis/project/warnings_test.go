@@ -80,11 +80,11 @@ func TestOutagesWithoutAFault(t *testing.T) {
 func TestUnrecoveredSystemIsNotBetter(t *testing.T) {
 	quick := slices.Repeat([]injection{{fault: "kill(leader)", length: 600, writes: 1}}, 100)
 	slow := year(t, collected(slices.Repeat([]injection{{fault: "kill(leader)", length: 600, writes: 100}}, 100)), sixKills())
-	if _, ok := Longer(year(t, collected(quick), sixKills()), slow); !ok {
+	if !Compare(year(t, collected(quick), sixKills()), slow).Less {
 		t.Fatal("quick and slow failovers are not ranked")
 	}
 	quick[0].stuck = true
-	if d, ok := Longer(year(t, collected(quick), sixKills()), slow); ok {
+	if d := Compare(year(t, collected(quick), sixKills()), slow); d.Less {
 		t.Errorf("ranked: %+v", d)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"nines/analysis"
@@ -62,13 +63,36 @@ func BenchLines(summaries []analysis.Summary) []results.BenchLine {
 	return slices.DeleteFunc(lines, func(l results.BenchLine) bool { return l.Values == nil })
 }
 
-// benchName names the faults of all parts.
+// benchName is the name of a trial in bench.txt, with the faults of all its parts.
+// It has a key for everything that can differ between trials, including matrix axes, so that
+// benchstat can use any of them for rows or columns. Axes over nodes or faults map to the keys that are
+// always present.
 func benchName(trial view.Trial) []results.Setting {
-	whole := analysis.Summary{Facts: trial[0].Facts}
-	for _, part := range trial {
-		whole.Episodes = append(whole.Episodes, part.Episodes...)
+	f := &trial[0].Facts
+	var axes []string
+	name := []results.Setting{{}, {Key: "nodes", Value: strconv.Itoa(len(f.Nodes))}, {Key: "workload", Value: f.Workload}}
+	faults := results.Setting{Key: "fault", Value: injectedFaults(trial)}
+	for _, v := range f.Variant {
+		axes = append(axes, v.Name)
+		if v.Name != "nodes" && v.Name != faults.Key {
+			name = append(name, results.Setting{Key: v.Name, Value: v.Value})
+		}
 	}
-	return analysis.BenchName(&whole)
+	name[0] = results.Setting{Key: "system", Value: analysis.LabelWithout(f, axes...)}
+	return append(name, faults)
+}
+
+// injectedFaults lists the distinct faults that were injected, in order.
+func injectedFaults(trial view.Trial) string {
+	var names []string
+	for _, part := range trial {
+		for _, e := range part.Episodes {
+			if e.NA == "" && !slices.Contains(names, e.Fault) {
+				names = append(names, e.Fault)
+			}
+		}
+	}
+	return cmp.Or(strings.Join(names, "+"), "none")
 }
 
 // benchMetrics returns the metrics of bench.txt for the repeats of a trial.

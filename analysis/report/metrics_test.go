@@ -89,16 +89,6 @@ func TestFilesLeaveOutOnlyAffectedValues(t *testing.T) {
 	}
 }
 
-func TestBenchLinesKeepTheReleasedValues(t *testing.T) {
-	trials := []analysis.Summary{mixedTrial(0)}
-	line := BenchLines(trials)[0]
-	for _, v := range analysis.BenchLines(trials)[0].Values {
-		if !math.IsNaN(v.Value) && !slices.Contains(line.Values, v) {
-			t.Errorf("%v is not among %v", v, line.Values)
-		}
-	}
-}
-
 func TestClosedLoopHasNoGoodRequests(t *testing.T) {
 	trials := []analysis.Summary{mixedTrial(time.Second)}
 	trials[0].Facts.Arrivals = record.ClosedLoop

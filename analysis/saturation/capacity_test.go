@@ -73,7 +73,7 @@ func (q stub) knee(slo time.Duration, trials int) saturation.Knee {
 	p.Trials = trials
 	y := saturation.New("stub")
 	repeats := map[results.Variable]uint64{}
-	for v, more := y.Next(p); more; v, more = y.Next(p) {
+	for v, more := y.Next(p, nil); more; v, more = y.Next(p, nil) {
 		repeats[v]++
 		s := q.trial(v, repeats[v])
 		y.Add(&s, v, p)

@@ -65,9 +65,9 @@ func TestOf(t *testing.T) {
 					y = have
 				}
 			}
-			v, more := y.Next(searched)
-			if more != (y.Left(searched) > 0) {
-				t.Fatalf("%s: more %t, %d left", name, more, y.Left(searched))
+			v, more := y.Next(searched, nil)
+			if more != (y.Left(searched, nil) > 0) {
+				t.Fatalf("%s: more %t, %d left", name, more, y.Left(searched, nil))
 			}
 			if !more {
 				continue
@@ -118,7 +118,7 @@ func TestStanding(t *testing.T) {
 	u := saturation.USL{Lambda: 1000, Sigma: 0.05, Kappa: 0.0002}
 	var all []analysis.Summary
 	y := saturation.New("a")
-	for v, more := y.Next(searched); more; v, more = y.Next(searched) {
+	for v, more := y.Next(searched, nil); more; v, more = y.Next(searched, nil) {
 		s := measured("a", u, v, 1)
 		if v.Name == saturation.Sessions {
 			failing(analysis.GateSteady)(&s)
@@ -151,7 +151,7 @@ func TestOfUnfinished(t *testing.T) {
 		if r := saturation.Of(all, searched); len(r.Systems) > 0 {
 			y = r.Systems[0]
 		}
-		v, _ := y.Next(searched)
+		v, _ := y.Next(searched, nil)
 		all = append(all, measured("a", u, v, 1))
 	}
 	y := saturation.Of(all, searched).Systems[0]

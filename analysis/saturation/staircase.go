@@ -26,13 +26,9 @@ const (
 	minOpenTrials   = 4    // these run even if the system is so slow to start that they exceed the limit
 )
 
-// Next returns the next point to measure if there is no time limit. more is false if the search is over.
-func (y *System) Next(p results.Search) (point results.Variable, more bool) {
-	return y.NextAfter(p, nil)
-}
-
-// NextAfter is like Next, but keeps to the time limit. It needs the time that each trial took.
-func (y *System) NextAfter(p results.Search, took []time.Duration) (point results.Variable, more bool) {
+// Next returns the next point to measure. more is false if the search is over. To keep to the time limit, it needs
+// the time that each trial took.
+func (y *System) Next(p results.Search, took []time.Duration) (point results.Variable, more bool) {
 	if p.Trials == 0 {
 		return y.nextOfBisection(p)
 	}
@@ -46,11 +42,8 @@ func (y *System) NextAfter(p results.Search, took []time.Duration) (point result
 	return point, false
 }
 
-// Left estimates the number of trials that the search still needs if there is no time limit.
-func (y *System) Left(p results.Search) int { return y.LeftAfter(p, nil) }
-
-// LeftAfter is like Left, but keeps to the time limit. It needs the time that each trial took.
-func (y *System) LeftAfter(p results.Search, took []time.Duration) int {
+// Left estimates the number of trials that the search still needs. took is as for [System.Next].
+func (y *System) Left(p results.Search, took []time.Duration) int {
 	if p.Trials == 0 {
 		return y.leftOfBisection()
 	}

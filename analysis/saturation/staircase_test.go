@@ -70,9 +70,9 @@ func (m machine) search(t *testing.T, p results.Search) (saturation.System, time
 	y := saturation.New("a")
 	var took []time.Duration
 	for {
-		v, more := y.NextAfter(p, took)
-		if more != (y.LeftAfter(p, took) > 0) {
-			t.Fatalf("more is %t with %d trials left", more, y.LeftAfter(p, took))
+		v, more := y.Next(p, took)
+		if more != (y.Left(p, took) > 0) {
+			t.Fatalf("more is %t with %d trials left", more, y.Left(p, took))
 		}
 		if !more {
 			return y, time.Duration(len(took)) * m.each
@@ -158,8 +158,8 @@ func TestStaircaseFindsLowerEnd(t *testing.T) {
 	m.peak = 13_000
 	m.punctual = true
 	y := saturation.New("a")
-	for v, more := y.Next(staircase); more; v, more = y.Next(staircase) {
-		if y.Left(staircase) == 3 {
+	for v, more := y.Next(staircase, nil); more; v, more = y.Next(staircase, nil) {
+		if y.Left(staircase, nil) == 3 {
 			m.knee = 8000 // the machine slows down
 		}
 		s := m.trial(v)
@@ -275,7 +275,7 @@ func TestNoMoreSessionsBeyondTheSLO(t *testing.T) {
 	for p50, want := range map[analysis.MS]string{1: "512", 5000: "8"} {
 		y := saturation.New("a")
 		y.Closed = []saturation.Closed{{Sessions: 64, P50: p50}}
-		if next, _ := y.Next(staircase); next.Value != want {
+		if next, _ := y.Next(staircase, nil); next.Value != want {
 			t.Errorf("after a median of %v ms: %v, want %s sessions", p50, next, want)
 		}
 	}

@@ -96,12 +96,6 @@ func simulations() map[coverage]draw {
 			})
 		}
 	}
-	for _, n := range []int{10, 20, 50} {
-		add(survivalMean, "30 % censored", n, func(r *rand.Rand) (bool, bool) {
-			_, i, ok := KaplanMeier(cutOff(r, n, 0.3)).RestrictedMean(1, 0.95)
-			return ok, i.Contains(1 - 1/math.E)
-		})
-	}
 	simulateSeries(add)
 	return out
 }

@@ -12,7 +12,6 @@ type method string
 const (
 	studentMean      method = "mean of trials (Student)"
 	survivalQuantile method = "quantile of censored durations (Brookmeyer-Crowley)"
-	survivalMean     method = "restricted mean of censored durations"
 	batches          method = "batch means"
 	bootstrap        method = "block bootstrap"
 )
@@ -32,8 +31,8 @@ func (c coverage) String() string {
 }
 
 // coverages are the results of 40,000 draws each, accurate to about 0.002. Skewed values are lognormal
-// with σ = 1. Durations are exponential with mean 1, with exponential censoring times, and the
-// restricted mean is up to 1. Series are AR(1) with the given lag-1 correlation.
+// with σ = 1. Durations are exponential with mean 1, with exponential censoring times.
+// Series are AR(1) with the given lag-1 correlation.
 //
 // The other methods cover at least their level: quantileCoverage and shiftCoverage give the exact
 // values, and [Proportion] never covers less.
@@ -50,9 +49,6 @@ func coverages() []coverage {
 		{survivalQuantile, "median, none censored", 10, 0.95, 1.000, 0.944},
 		{survivalQuantile, "median, none censored", 20, 0.95, 1.000, 0.974},
 		{survivalQuantile, "median, none censored", 50, 0.95, 1.000, 0.952},
-		{survivalMean, "30 % censored", 10, 0.95, 0.983, 0.897},
-		{survivalMean, "30 % censored", 20, 0.95, 0.999, 0.926},
-		{survivalMean, "30 % censored", 50, 0.95, 1.000, 0.941},
 		{batches, "mean, uncorrelated", 100, 0.95, 0.992, 0.953},
 		{batches, "mean, uncorrelated", 300, 0.95, 0.990, 0.951},
 		{batches, "mean, uncorrelated", 1000, 0.95, 0.990, 0.953},

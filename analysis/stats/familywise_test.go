@@ -39,7 +39,7 @@ func TestFamilyWise(t *testing.T) {
 
 // Sixteen of seventeen metrics are correlated with the first. Without a real difference, about 5% of
 // campaigns at most report one. A shift in the first is found nearly as often as if it were the only
-// metric, and far more often than with Holm's method.
+// metric, and far more often than with Bonferroni's correction.
 func TestFamilyWiseFinds(t *testing.T) {
 	const campaigns, trials, figures = 300, 10, 17
 	random := rand.New(rand.NewPCG(7, 0))
@@ -56,7 +56,7 @@ func TestFamilyWiseFinds(t *testing.T) {
 		}
 		return f
 	}
-	count := func(shift float64) (alone, family, holm int) {
+	count := func(shift float64) (alone, family, bonferroni int) {
 		for range campaigns {
 			f := campaign(shift)
 			var p []float64
@@ -65,23 +65,23 @@ func TestFamilyWiseFinds(t *testing.T) {
 			}
 			adjusted := FamilyWise([]Family{f}, 500, 1)[0]
 			alone += found(p[:1])
-			holm += found(Holm(p)[:1])
+			bonferroni += found([]float64{p[0] * figures})
 			if shift == 0 {
 				family += found(adjusted)
 			} else {
 				family += found(adjusted[:1])
 			}
 		}
-		return alone, family, holm
+		return alone, family, bonferroni
 	}
 	if _, wrong, _ := count(0); wrong > campaigns*8/100 { // 8% is the nominal 5% plus two standard errors
 		t.Errorf("something differs in %d of %d campaigns where nothing does", wrong, campaigns)
 	}
-	alone, family, holm := count(1)
-	if family*10 < alone*6 || family < 2*holm {
-		t.Errorf("a shift is found %d times alone, %d times among %d, %d times by Holm", alone, family, figures, holm)
+	alone, family, bonferroni := count(1)
+	if family*10 < alone*6 || family < 2*bonferroni {
+		t.Errorf("a shift is found %d times alone, %d times among %d, %d times by Bonferroni", alone, family, figures, bonferroni)
 	}
-	t.Logf("found alone %d, in the family %d, by Holm %d of %d", alone, family, holm, campaigns)
+	t.Logf("found alone %d, in the family %d, by Bonferroni %d of %d", alone, family, bonferroni, campaigns)
 }
 
 // found returns 1 if any p-value is significant.

@@ -74,24 +74,6 @@ func KaplanMeier(durations []Censored) Survival {
 	return s
 }
 
-// At returns the estimated fraction that lasts longer than v, or NaN if the curve is unknown there.
-func (s Survival) At(v float64) float64 {
-	if s.N == 0 || math.IsNaN(v) {
-		return math.NaN()
-	}
-	share := 1.0
-	for _, step := range s.Steps {
-		if step.At > v {
-			break
-		}
-		share = step.Survival
-	}
-	if v > s.Last && share > 0 {
-		return math.NaN()
-	}
-	return share
-}
-
 // roundingTolerance allows for floating-point error in the products that form the curve.
 const roundingTolerance = 1e-9
 
@@ -121,31 +103,4 @@ func (s Step) Limits(level float64) Interval {
 	}
 	off := distuv.UnitNormal.Quantile(1-tail(level)) * math.Sqrt(s.Greenwood) / -math.Log(s.Survival)
 	return Interval{Lo: math.Pow(s.Survival, math.Exp(off)), Hi: math.Pow(s.Survival, math.Exp(-off)), Level: level}
-}
-
-// RestrictedMean returns the mean of the durations capped at until, which is the area under the curve
-// (Irwin 1949; Klein and Moeschberger, Survival Analysis, 2003, §4.5), with a normal interval. Unlike
-// the mean of the uncensored durations, it does not drop the long ones. ok is false if the curve is
-// unknown at until; it is always known at [Survival.Last]. With 30% censoring, a 95% interval covered
-// 90% with 10 durations, 93% with 20 and 94% with 50.
-func (s Survival) RestrictedMean(until, level float64) (mean float64, i Interval, ok bool) {
-	if math.IsInf(until, 0) || math.IsNaN(s.At(until)) || until < 0 {
-		return math.NaN(), none(level), false
-	}
-	// Sum from the right, because each step's variance is weighted by the area beyond it.
-	area, variance, right := 0.0, 0.0, until
-	for _, step := range slices.Backward(s.Steps) {
-
-		if step.At >= until {
-			continue
-		}
-		area += step.Survival * (right - step.At)
-		if n, d := float64(step.AtRisk), float64(step.Ended); n > d {
-			variance += area * area * d / (n * (n - d))
-		}
-		right = step.At
-	}
-	area += right
-	half := distuv.UnitNormal.Quantile(1-tail(level)) * math.Sqrt(variance)
-	return area, Interval{Lo: area - half, Hi: area + half, Level: level}, true
 }

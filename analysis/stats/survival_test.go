@@ -136,36 +136,13 @@ func TestSurvivalMedian(t *testing.T) {
 	}
 }
 
-// In Klein and Moeschberger 2003, example 4.2, the mean up to 35 weeks is 23.29, with a standard error
-// of 2.83. For two durations that end at 1 and 3, the area up to 3 is 1 + 0.5·2 = 2, and the variance
-// is 1²·1/(2·1) = 0.5.
-func TestRestrictedMean(t *testing.T) {
-	mean, i, ok := KaplanMeier(sixMP()).RestrictedMean(35, 0.95)
-	if !ok || !near(mean, 23.29, 0.005) || !near((i.Hi-mean)/1.959964, 2.83, 0.005) {
-		t.Errorf("6-MP: %v %v %v", mean, i, ok)
-	}
-	mean, i, ok = KaplanMeier(seen(1, 3)).RestrictedMean(3, 0.95)
-	if half := 1.959964 * math.Sqrt(0.5); !ok || mean != 2 || !same(i, Interval{2 - half, 2 + half, 0.95}, 1e-6) {
-		t.Errorf("1 and 3: %v %v %v", mean, i, ok)
-	}
-	for _, until := range []float64{36, inf, nan, -1} {
-		if mean, i, ok := KaplanMeier(sixMP()).RestrictedMean(until, 0.95); ok || i.Exists() || !math.IsNaN(mean) {
-			t.Errorf("until %v: %v %v %v", until, mean, i, ok)
-		}
-	}
-	if mean, _, ok := KaplanMeier(seen(1, 3)).RestrictedMean(10, 0.95); !ok || mean != 2 {
-		t.Errorf("beyond the end of all: %v, %v", mean, ok)
-	}
-}
-
 func TestSurvivalOfFewOrStrangeValues(t *testing.T) {
 	var zero Survival
 	for name, s := range map[string]Survival{"zero": zero, "none": KaplanMeier(nil), "NaN": KaplanMeier(seen(nan))} {
 		i, ok := medianInterval(s, 0.95)
 		_, q := s.Quantile(0.5)
-		_, _, mean := s.RestrictedMean(1, 0.95)
-		if ok || q || mean || i.Exists() || !math.IsNaN(s.At(1)) {
-			t.Errorf("%s: %v %v %v %v", name, i, ok, q, mean)
+		if ok || q || i.Exists() || !math.IsNaN(s.At(1)) {
+			t.Errorf("%s: %v %v %v", name, i, ok, q)
 		}
 	}
 	all := KaplanMeier([]Censored{{1, true}, {4, true}})
@@ -198,10 +175,6 @@ func TestSurvivalProperties(t *testing.T) {
 		if got, ok := plain.Quantile(q); !ok || got != Quantile(rising, q) {
 			t.Fatalf("quantile %v, %v, want %v", got, ok, Quantile(rising, q))
 		}
-		mean, _, _ := plain.RestrictedMean(plain.Last, 0.95)
-		if want := average(x); !near(mean, want, 1e-9) {
-			t.Fatalf("mean %v, want %v", mean, want)
-		}
 		cut := seen(x...)
 		for i := range cut {
 			cut[i].Censored = rapid.Bool().Draw(t, "censored")
@@ -218,4 +191,22 @@ func TestSurvivalProperties(t *testing.T) {
 			}
 		}
 	})
+}
+
+// At returns the estimated fraction that lasts longer than v, or NaN if the curve is unknown there.
+func (s Survival) At(v float64) float64 {
+	if s.N == 0 || math.IsNaN(v) {
+		return math.NaN()
+	}
+	share := 1.0
+	for _, step := range s.Steps {
+		if step.At > v {
+			break
+		}
+		share = step.Survival
+	}
+	if v > s.Last && share > 0 {
+		return math.NaN()
+	}
+	return share
 }

@@ -1,7 +1,6 @@
 package stats
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"sort"
@@ -63,24 +62,4 @@ func ShiftRank(n, m int, level float64) int {
 	}
 	atMost := uDistribution(n, m)
 	return sort.Search(n*m/2, func(u int) bool { return atMost(u) > tail(level) })
-}
-
-// Holm adjusts p-values for multiple comparisons (Holm, Scand. J. Statist. 6, 1979). Rejecting at level
-// α keeps the family-wise error rate at most α, for any dependence between the tests. The order of the
-// values is preserved. NaN, for a test that could not be made, is kept and not counted.
-func Holm(p []float64) []float64 {
-	out := slices.Clone(p)
-	var order []int
-	for i, v := range p {
-		if !math.IsNaN(v) {
-			order = append(order, i)
-		}
-	}
-	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(p[i], p[j]) })
-	least := 0.0
-	for rank, i := range order {
-		least = max(least, min(1, p[i]*float64(len(order)-rank)))
-		out[i] = least
-	}
-	return out
 }

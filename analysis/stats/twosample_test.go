@@ -202,23 +202,6 @@ func TestShiftCoverage(t *testing.T) {
 	}
 }
 
-// Holm's method multiplies the sorted p-values by 4, 3, 2 and 1, which gives 0.02, 0.03, 0.06 and 0.04.
-// The last is raised to 0.06 to keep their order.
-func TestHolm(t *testing.T) {
-	for _, c := range []struct{ p, want []float64 }{
-		{[]float64{0.01, 0.04, 0.03, 0.005}, []float64{0.03, 0.06, 0.06, 0.02}},
-		{[]float64{nan, 0.01, nan, 0.04}, []float64{nan, 0.02, nan, 0.04}},
-		{[]float64{0.5, 0.9}, []float64{1, 1}},
-		{[]float64{nan}, []float64{nan}},
-		{nil, nil},
-	} {
-		got := Holm(c.p)
-		if !slices.EqualFunc(got, c.want, func(a, b float64) bool { return near(a, b, 1e-12) }) {
-			t.Errorf("%v becomes %v, want %v", c.p, got, c.want)
-		}
-	}
-}
-
 func TestHolmProperties(t *testing.T) {
 	property.Check(t, func(t *rapid.T) {
 		p := rapid.SliceOf(rapid.Float64Range(0, 1)).Draw(t, "p")

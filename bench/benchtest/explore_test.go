@@ -2,6 +2,7 @@ package benchtest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,10 +21,8 @@ func (r *recordingT) Error(args ...any) { r.failures = append(r.failures, fmt.Sp
 func TestExplore(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	t.Chdir(t.TempDir())
-	control, err := controls.Lookup("broken-reads")
-	if err != nil {
-		t.Fatal(err)
-	}
+	all := controls.All()
+	control := all[slices.IndexFunc(all, func(c controls.Control) bool { return c.Name == "broken-reads" })]
 	r := &recordingT{T: t}
 	Explore(r, "systems: [broken, right]\nnodes: 3", Search{Trials: 8, Faults: []string{"isolate"}},
 		System{Name: "broken", Open: control.Open(true)}, System{Name: "right", Open: control.Open(false)})

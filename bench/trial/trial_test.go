@@ -14,6 +14,7 @@ import (
 	"nines/bench/trial"
 	"nines/chaos"
 	"nines/internal/base/recordvalues"
+	"nines/internal/measurement/shard"
 	"nines/internal/test/golden"
 	"nines/results"
 	"nines/workloads"
@@ -144,7 +145,7 @@ func TestFailures(t *testing.T) {
 		{
 			name: "a client panics",
 			fake: fake{do: func(_ context.Context, _ string, op *bench.Op) (bench.Reply, error) {
-				if op.Key == workloads.ProbeKey(1) {
+				if op.Key == shard.ProbeKey(1) {
 					panic("index out of range")
 				}
 				return bench.Reply{}, nil
@@ -154,7 +155,7 @@ func TestFailures(t *testing.T) {
 		{
 			name: "the client fails",
 			fake: fake{do: func(_ context.Context, _ string, op *bench.Op) (bench.Reply, error) {
-				if op.Key == workloads.ProbeKey(1) {
+				if op.Key == shard.ProbeKey(1) {
 					return bench.Reply{}, bench.ErrFatal
 				}
 				return bench.Reply{}, nil
@@ -306,7 +307,7 @@ func TestProbesAreStaggered(t *testing.T) {
 			if off := s.Due - next[s.Node]; off < -2 || off > 2 { // due times are rounded to nanoseconds, so allow an error of 2 ns
 				t.Fatalf("a probe of node %d is due %v, want %v", s.Node, s.Due, next[s.Node])
 			}
-			if s.Key != workloads.ProbeKey(int(s.Node)) {
+			if s.Key != shard.ProbeKey(int(s.Node)) {
 				t.Fatalf("a probe of node %d uses key %d", s.Node, s.Key)
 			}
 			next[s.Node] += 10 * time.Millisecond

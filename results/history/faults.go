@@ -40,13 +40,8 @@ var faultColumns = [allFaultColumns]table.Column{
 // ReadFaults reads the fault intervals in a file. The file is a CSV file with the columns fault,
 // start_ms and end_ms, and optionally nodes, injected_ms and heal_ms; JSON objects with the same fields;
 // or a faults.jsonl written by nines. Invalid content is reported as [Problems].
-func ReadFaults(path string) ([]bench.Interval, error) {
-	faults, _, err := ReadFaultsNoted(path)
-	return faults, err
-}
-
-// ReadFaultsNoted is like [ReadFaults], and also returns notes on the parts of the file that it ignored.
-func ReadFaultsNoted(path string) (faults []bench.Interval, notes []string, err error) {
+// The notes are on the parts of the file that it ignored.
+func ReadFaults(path string) (faults []bench.Interval, notes []string, err error) {
 	faults, notes, err = readFaults(path)
 	if err == nil && len(faults) == 0 {
 		notes = append(notes, path+": the file has no faults")

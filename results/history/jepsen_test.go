@@ -206,7 +206,7 @@ func TestReadFaults(t *testing.T) {
 	} {
 		path := t.TempDir() + "/faults"
 		writeText(t, path, strings.TrimPrefix(text, map[bool]string{true: "\xef\xbb\xbf"}[strings.Contains(text, "schema")]))
-		list, err := ReadFaults(path)
+		list, _, err := ReadFaults(path)
 		if err != nil || len(list) != 1 {
 			t.Errorf("%s: %v: %v", text, err, list)
 			continue
@@ -228,7 +228,7 @@ func TestReadFaults(t *testing.T) {
 	} {
 		path := t.TempDir() + "/F"
 		writeText(t, path, text)
-		_, err := ReadFaults(path)
+		_, _, err := ReadFaults(path)
 		messagetest.Error(t, messages, text, err, mentions)
 	}
 }
@@ -238,19 +238,19 @@ func TestFaultsWithTotal(t *testing.T) {
 	messages := golden.Open(t)
 	path := t.TempDir() + "/F"
 	writeText(t, path, "fault,start_ms,end_ms\nkill(n1),1,3\nkill(n2),5,6\nTotal,,3\n")
-	faults, notes, err := ReadFaultsNoted(path)
+	faults, notes, err := ReadFaults(path)
 	if err != nil || len(faults) != 2 {
 		t.Errorf("%v, %v", faults, err)
 	}
 	messagetest.Check(t, messages, "a total", strings.Join(notes, "\n"), "F:4 Total")
 	writeText(t, path, "fault,start_ms,end_ms\n")
-	_, notes, err = ReadFaultsNoted(path)
+	_, notes, err = ReadFaults(path)
 	if err != nil || len(notes) != 1 {
 		t.Fatal(notes, err)
 	}
 	messages.Check(t, "no faults", notes[0])
 	writeText(t, path, "fault,start_ms,end_ms\n"+strings.Repeat("kill(n1),1,3\n", maxFaults+1))
-	_, err = ReadFaults(path)
+	_, _, err = ReadFaults(path)
 	messagetest.Error(t, messages, "too many", err, "10000")
 }
 

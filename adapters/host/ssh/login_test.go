@@ -66,17 +66,17 @@ func TestStartupFiles(t *testing.T) {
 	m := sshtest.New(t, 1)
 	on := []string{as(sshtest.Admin, m.Names[0])}
 	m.SetBashrc(chattyBashrc)
-	if err := ssh.Find(on); err != nil {
+	if err := ssh.Check(on, false); err != nil {
 		t.Error(err)
 	}
 	m.SetBashrc("echo no terminal >&2; exit 3")
-	golden.Open(t).Error(t, "exit 3", ssh.Find(on))
+	golden.Open(t).Error(t, "exit 3", ssh.Check(on, false))
 }
 
 func TestJumpHost(t *testing.T) {
 	testenv.Require(t, lacks)
 	m := sshtest.New(t, 2)
-	wantError(t, ssh.Find([]string{"inner-closed"}), "open failed: connect failed", "Connection refused", "ssh inner-closed")
+	wantError(t, ssh.Check([]string{"inner-closed"}, false), "open failed: connect failed", "Connection refused", "ssh inner-closed")
 
 	s := openSite(t, world("inner-second"), ssh.Silence)
 	server := []host.Process{{Argv: []string{"true"}, Ports: []int{2379, 2380}}}

@@ -281,13 +281,13 @@ func testUnusableMachines(t *testing.T, first string) {
 	messages := golden.Open(t)
 	_, err := ssh.OpenFor(world(first, "again"), ssh.Silence, livetest.Uncompressed)
 	messages.Error(t, "open one machine twice", err)
-	messages.Error(t, "find one machine twice", ssh.Find([]string{first, "again"}))
-	if err := ssh.Find([]string{first}); err != nil {
+	messages.Error(t, "find one machine twice", ssh.Check([]string{first, "again"}, false))
+	if err := ssh.Check([]string{first}, false); err != nil {
 		t.Error(err)
 	}
 
 	// Each machine has the words of ssh and a command to try. TestReason checks the wording around them.
-	err = ssh.Find([]string{"stranger", "nobody-knows@10.78.0.11", "no.such.machine.invalid", "root@10.78.0.1", "root@10.78.0.99"})
+	err = ssh.Check([]string{"stranger", "nobody-knows@10.78.0.11", "no.such.machine.invalid", "root@10.78.0.1", "root@10.78.0.99"}, false)
 	wantError(t, err, "stranger: ", "Host key verification failed", "ssh stranger")
 	wantError(t, err, "nobody-knows@10.78.0.11: ", "Permission denied (", "ssh-copy-id nobody-knows@10.78.0.11")
 	wantError(t, err, "no.such.machine.invalid: ", "Could not resolve", "ssh no.such.machine.invalid")

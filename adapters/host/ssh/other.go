@@ -22,9 +22,6 @@ type Site struct {
 
 var errNotHere = errors.New("the ssh host copies this binary to Linux machines: run nines on Linux")
 
-// Find returns an error: this host needs Linux.
-func Find([]string) error { return errNotHere }
-
 // Check returns an error: this host needs Linux.
 func Check([]string, bool) error { return errNotHere }
 

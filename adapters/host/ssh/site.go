@@ -34,9 +34,6 @@ func open(w host.World, idleTimeout time.Duration, compress func(path string) ([
 	}, idleTimeout, compress)
 }
 
-// Find is [Check] without sudo.
-func Find(machines []string) error { return Check(machines, false) }
-
 // Check checks that all machines are reachable and distinct, accept the user's login, allow sudo if it
 // is requested, and can run this binary. It leaves nothing on them. The error names the machines that
 // fail and suggests a remedy.

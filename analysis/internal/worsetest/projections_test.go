@@ -65,9 +65,6 @@ func wantNoBetter(t *testing.T, what string, table project.Table, better, worse 
 	if e := q.Expected; !(0 <= e.Lo && e.Lo <= e.Value && e.Value <= e.Hi && e.Hi <= q.To) {
 		t.Errorf("%s: the expected downtime is %+v, and the worst case %v s", what, e, q.To)
 	}
-	if d, ok := project.Longer(p, q); ok && d.Hi < 0 {
-		t.Errorf("%s: it has significantly less downtime: %+v", what, d)
-	}
 }
 
 // worseRun makes the trials of a projected run worse, one change after the other.

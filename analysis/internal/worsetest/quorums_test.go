@@ -27,7 +27,7 @@ func anyRecords(t *testing.T, rng *rand.Rand, nodes int) []project.Episode {
 			fmt.Fprintf(&rows, "%s,%.6f,%s,%d\n", fault, outage, duration, stopped[fault])
 		}
 	}
-	all, err := project.ReadCSV("outages.csv", strings.NewReader(rows.String()))
+	all, _, err := project.ReadCSV("outages.csv", strings.NewReader(rows.String()))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -65,7 +65,7 @@ func (c *Request) open() (in source, err error) {
 		return in, exit.BadInput(errors.New("--faults: the history is read from standard input: name a file of faults"))
 	}
 	if c.Faults != "" {
-		if opts.Faults, opts.Notes, err = history.ReadFaultsNoted(c.Faults); err != nil {
+		if opts.Faults, opts.Notes, err = history.ReadFaults(c.Faults); err != nil {
 			return in, asInputError(err)
 		}
 	}

@@ -218,7 +218,7 @@ func (c *Request) outages(name string, notes io.Writer) (project.System, error) 
 		return s, fmt.Errorf("read outages: %w", err)
 	}
 	defer f.Close()
-	episodes, noted, err := project.ReadCSVNoted(name, f)
+	episodes, noted, err := project.ReadCSV(name, f)
 	for _, note := range noted {
 		if !c.Quiet {
 			fmt.Fprintln(notes, note)

@@ -66,7 +66,7 @@ func (v *interleaving) search(ctx context.Context, variable string) {
 	for turn, busy := 1, true; busy; turn++ {
 		busy = false
 		for _, s := range rounds.Order(v.systems(), turn) {
-			if point, more := s.Found.NextAfter(s.in.params, s.took); more && point.Name == variable {
+			if point, more := s.Found.Next(s.in.params, s.took); more && point.Name == variable {
 				busy = true
 				v.measure(ctx, s, point)
 			}
@@ -220,7 +220,7 @@ func (v *interleaving) position() console.Position {
 	p := console.Position{Index: done + 1, Total: done + v.roundsLeft}
 	systems := v.systems()
 	for _, s := range systems {
-		left := s.Found.LeftAfter(s.in.params, s.took)
+		left := s.Found.Left(s.in.params, s.took)
 		p.Total += left
 		if len(s.took) > 0 {
 			p.Remaining += time.Duration(left+v.roundsLeft/len(systems)) * s.took[len(s.took)-1]

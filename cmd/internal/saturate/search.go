@@ -142,7 +142,7 @@ func (s *systemSearch) printResult(head string, sum *analysis.Summary) {
 		text += ", verdict unknown"
 	}
 	s.in.show.Line("%s: %s", head, text)
-	if s.Found.LeftAfter(s.in.params, s.took) == 0 {
+	if s.Found.Left(s.in.params, s.took) == 0 {
 		s.in.show.Line("%s: knee %s", s.Found.Name, s.Found.Knee)
 	}
 }

@@ -93,14 +93,14 @@ func TestMarkIsNotAFormula(t *testing.T) {
 	if err != nil || !strings.Contains(string(text), "\n'=2+2,") {
 		t.Fatalf("%v:\n%s", err, text)
 	}
-	if episodes, err := project.ReadCSV(OutagesFile, bytes.NewReader(text)); err != nil || episodes[0].Fault != "=2+2" {
+	if episodes, _, err := project.ReadCSV(OutagesFile, bytes.NewReader(text)); err != nil || episodes[0].Fault != "=2+2" {
 		t.Errorf("read %+v: %v", episodes, err)
 	}
 }
 
 func TestProjectionKnowsEveryColumn(t *testing.T) {
 	file := strings.Join(OutageColumns(), ",") + "\ncrash(leader),1.5" + strings.Repeat(",", len(OutageColumns())-2)
-	if rows, notes, err := project.ReadCSVNoted(OutagesFile, strings.NewReader(file)); err != nil || len(rows) != 1 || notes != nil {
+	if rows, notes, err := project.ReadCSV(OutagesFile, strings.NewReader(file)); err != nil || len(rows) != 1 || notes != nil {
 		t.Errorf("got %v with the notes %q, %v", rows, notes, err)
 	}
 }

@@ -9,9 +9,6 @@ type State struct {
 	cut        []bool      // for the link from node a to node b, at a*len(nodes)+b; false if a == b
 }
 
-// Healthy returns the nodes that run, and that no fault degrades. Their links may be cut.
-func (s State) Healthy() []string { return s.names(s.between(Healthy, Healthy)) }
-
 // Running returns the nodes that are neither down nor paused.
 func (s State) Running() []string { return s.names(s.between(Healthy, Degraded)) }
 

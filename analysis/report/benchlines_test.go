@@ -1,13 +1,16 @@
-package analysis
+package report
 
 import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/perf/benchfmt"
 
+	"nines/analysis"
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/internal/speed"
 	"nines/results"
@@ -15,14 +18,14 @@ import (
 
 // TestBenchLines parses the lines for repeats of two systems with benchstat's reader.
 func TestBenchLines(t *testing.T) {
-	good, bad := Analyze(recordtest.StallTrial(), Options{}), Analyze(recordtest.StallTrial(), Options{})
+	good, bad := analysis.Analyze(recordtest.StallTrial(), analysis.Options{}), analysis.Analyze(recordtest.StallTrial(), analysis.Options{})
 	bad.Valid = false
 	unverified := good
-	unverified.Verdict = VerdictUnknown
+	unverified.Verdict = analysis.VerdictUnknown
 	other := good
 	other.Facts.System = "raft/lease"
 	path := filepath.Join(t.TempDir(), results.BenchFile)
-	if err := results.WriteBench(path, new(results.Manifest), BenchLines([]Summary{good, bad, good, unverified, other})); err != nil {
+	if err := results.WriteBench(path, new(results.Manifest), BenchLines([]analysis.Summary{good, bad, good, unverified, other})); err != nil {
 		t.Fatal(err)
 	}
 	f, err := os.Open(path)
@@ -48,9 +51,9 @@ func TestBenchLines(t *testing.T) {
 }
 
 func TestBenchLinesOmitOutagesIfOneWasUnfinished(t *testing.T) {
-	ended, unrecovered := Analyze(recordtest.StallTrial(), Options{}), Analyze(recordtest.StallTrial(), Options{})
-	unrecovered.Gaps.List[0].Censored, unrecovered.Verdict = true, VerdictUnknown
-	lines := BenchLines([]Summary{ended, unrecovered})
+	ended, unrecovered := analysis.Analyze(recordtest.StallTrial(), analysis.Options{}), analysis.Analyze(recordtest.StallTrial(), analysis.Options{})
+	unrecovered.Gaps.List[0].Censored, unrecovered.Verdict = true, analysis.VerdictUnknown
+	lines := BenchLines([]analysis.Summary{ended, unrecovered})
 	has := func(unit string) bool {
 		return slices.ContainsFunc(lines[0].Values, func(m results.Measured) bool { return m.Unit == unit })
 	}
@@ -61,19 +64,19 @@ func TestBenchLinesOmitOutagesIfOneWasUnfinished(t *testing.T) {
 
 // Each matrix axis has its own key, so that benchstat can separate a system from its load.
 func TestBenchNamesOfAMatrix(t *testing.T) {
-	s := Analyze(recordtest.StallTrial(), Options{})
+	s := analysis.Analyze(recordtest.StallTrial(), analysis.Options{})
 	s.Facts.System = "etcdraft,nodes=2,rate=500,fault=stall"
 	s.Facts.Variant = []results.Variable{{Name: "nodes", Value: "2"}, {Name: "rate", Value: "500"}, {Name: "fault", Value: "stall"}}
 	want := []results.Setting{{Key: "system", Value: "etcdraft"}, {Key: "nodes", Value: "2"}, {Key: "workload", Value: "test"}, {Key: "rate", Value: "500"}, {Key: "fault", Value: "stall"}}
-	if got := BenchLines([]Summary{s})[0].Name; !slices.Equal(got, want) {
+	if got := BenchLines([]analysis.Summary{s})[0].Name; !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}
 }
 
 // A percentile that is weak in one repeat of a cell is omitted from all its benchmark lines, so that
-// they are not biased toward fast trials. summary.csv marks it in that trial.
+// they are not biased toward fast trials.
 func TestWeakPercentileIsOmittedFromBenchLines(t *testing.T) {
-	firm := Analyze(recordtest.StallTrial(), Options{})
+	firm := analysis.Analyze(recordtest.StallTrial(), analysis.Options{})
 	firm.Independent = nil
 	weak := firm
 	weak.Independent = []speed.Independent{{Of: "response", Q: 0.99, N: 20, Need: 368}, {Of: "service", Q: 0.999, N: 20, Need: 3688}, {Of: "response", Q: 0.5, N: 900, Need: 6}}
@@ -81,7 +84,7 @@ func TestWeakPercentileIsOmittedFromBenchLines(t *testing.T) {
 	void.Valid, void.Independent = false, []speed.Independent{{Of: "response", Q: 0.5, N: 1, Need: 6}}
 	other := firm
 	other.Facts.System = "y"
-	for i, l := range BenchLines([]Summary{firm, weak, other, void}) {
+	for i, l := range BenchLines([]analysis.Summary{firm, weak, other, void}) {
 		var units []string
 		for _, v := range l.Values {
 			units = append(units, v.Unit)
@@ -91,10 +94,21 @@ func TestWeakPercentileIsOmittedFromBenchLines(t *testing.T) {
 			t.Errorf("line %d, %v: %q", i, l.Name, units)
 		}
 	}
-	if r := Row(&weak); !slices.Equal(r.Weak, []string{"response_p99_ms"}) || r.ResponseP99 != r.ResponseP99 {
-		t.Errorf("weak %q, p99 %v", r.Weak, r.ResponseP99)
-	}
-	if r := Row(&firm); len(r.Weak) > 0 {
-		t.Errorf("weak %q", r.Weak)
+}
+
+func TestBenchLinesOmitWhatWasNotMeasured(t *testing.T) {
+	virtual := recordtest.StallTrial()
+	virtual.Facts.Virtual = true
+	for unit, in := range map[string]analysis.Input{
+		"-response-ms": recordtest.Sharing(recordtest.FailoverTrial(3 * time.Second)),
+		"-service-ms":  recordtest.Sharing(recordtest.FailoverTrial(3 * time.Second)),
+		"cpu-us/op":    virtual,
+		"ops/s":        virtual,
+	} {
+		for _, v := range BenchLines([]analysis.Summary{analysis.Analyze(in, analysis.Options{})})[0].Values {
+			if v.Unit == unit || unit[0] == '-' && strings.HasSuffix(v.Unit, unit) {
+				t.Errorf("bench.txt has %s", v.Unit)
+			}
+		}
 	}
 }
