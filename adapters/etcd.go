@@ -97,7 +97,7 @@ func checkEtcdLease(election, lease time.Duration) error {
 
 func launchEtcd(l Launch) (server.Server, error) {
 	c, err := etcd.Parse(l.Settings)
-	c.Binary, c.Next, c.Secret = l.Binary, l.Upgrade, l.Secret
+	c.Binary, c.Secret = l.Binary, l.Secret
 	return etcdclient.New(c), err
 }
 

@@ -52,9 +52,6 @@ type Launch struct {
 	// Binary is the binary that the nodes run. If it is empty, the adapter only connects to nodes, as in
 	// a load agent.
 	Binary string
-	// Upgrade is the binary that a node runs after its first graceful stop, or "". Only etcd uses it;
-	// [server.Upgrade] works for every server.
-	Upgrade string
 	// Secret is the value from which the nodes' credentials are derived. If it is empty, the nodes
 	// require no credentials.
 	Secret string

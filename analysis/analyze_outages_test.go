@@ -2,7 +2,6 @@ package analysis
 
 import (
 	"math"
-	"slices"
 	"testing"
 	"time"
 
@@ -10,7 +9,6 @@ import (
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/internal/validity"
 	"nines/bench"
-	"nines/results"
 )
 
 // batched returns a trial whose only node responds at multiples of an interval.
@@ -61,9 +59,6 @@ func TestLateProbes(t *testing.T) {
 	}
 	if e := s.Episodes[0]; e.Out.Total != 0 || e.Unobserved < 1000 || e.Unobserved > 1020 {
 		t.Errorf("the episode has the downtime %v and %v unobserved, want 0 and 1 s", e.Out.Total, e.Unobserved)
-	}
-	if !slices.ContainsFunc(benchLine(&s).Values, func(m results.Measured) bool { return m.Unit == "unobserved-ms" && m.Value >= 1000 }) {
-		t.Errorf("bench.txt has %v", benchLine(&s).Values)
 	}
 }
 

@@ -42,8 +42,7 @@ type Config struct {
 	// when it has been healed. It may be called from any goroutine.
 	Changed func(v bench.Interval, inForce bool)
 
-	LeaderWait time.Duration // how long an injection waits for a leader or a holder (default 5 s)
-	HealWait   time.Duration // how long healing one fault may take (default 30 s)
+	HealWait time.Duration // how long healing one fault may take (default 30 s)
 }
 
 const defaultHealWait = 30 * time.Second
@@ -279,7 +278,6 @@ func (r *runner) inject(ctx context.Context, e *episode, armed func()) {
 	in, err := e.Fault.Inject(ctx, Target{
 		Cluster:    r.Cluster,
 		Rand:       e.rand(r.Seed),
-		LeaderWait: r.LeaderWait,
 		holds:      r.holds,
 		load:       r.Load,
 		contenders: r.Contenders,

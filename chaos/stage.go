@@ -29,7 +29,7 @@ func (r *runner) injectStage(ctx context.Context, e *episode) error {
 	var hit []string
 	for i, f := range s.Stage {
 		in, err := f.Inject(ctx, Target{
-			Cluster: r.Cluster, Rand: stream(mix(r.Seed+2), uint64(i), uint64(e.N)), LeaderWait: r.LeaderWait,
+			Cluster: r.Cluster, Rand: stream(mix(r.Seed+2), uint64(i), uint64(e.N)),
 			holds: r.holds, load: r.Load, contenders: r.Contenders, parts: &e.stageParts, turn: r.turn(e), periodEnd: r.Base.Add(r.Duration),
 		})
 		if err != nil {

@@ -56,10 +56,6 @@ type Config struct {
 	// LeaderLease is how long a leader stays in office without hearing from a quorum. Zero means half
 	// the election timeout, as in the library's defaults.
 	LeaderLease time.Duration
-	// CommitTimeout is how long an idle leader waits before it sends the commit index to followers. The
-	// library waits one to two times this long. Zero means the library's default of 50 ms, or the
-	// heartbeat interval if that is shorter.
-	CommitTimeout time.Duration
 	// RPCTimeout is how long a node waits for a response. Lost messages are retransmitted during that
 	// time. Zero means 10 s, or the election timeout if that is longer.
 	RPCTimeout time.Duration
@@ -85,8 +81,6 @@ func (c Config) Validate() error {
 		return fmt.Errorf("reads: %q is not a read mode: want linearizable or local", c.Reads)
 	case c.LeaderLease < 0:
 		return fmt.Errorf("leader lease: %v is negative", c.LeaderLease)
-	case c.CommitTimeout < 0:
-		return fmt.Errorf("commit timeout: %v is negative", c.CommitTimeout)
 	case c.RPCTimeout < 0:
 		return fmt.Errorf("rpc timeout: %v is negative", c.RPCTimeout)
 	case c.Pipeline < 1:
@@ -117,10 +111,8 @@ func (c Config) raftConfig(env replica.Env) *raft.Config {
 	if c.LeaderLease == 0 {
 		conf.LeaderLeaseTimeout = env.Timing.Election / 2
 	}
-	conf.CommitTimeout = c.CommitTimeout
-	if c.CommitTimeout == 0 {
-		conf.CommitTimeout = min(commitTimeout, env.Timing.Heartbeat)
-	}
+	// An idle leader waits one to two times this long before it sends the commit index to followers.
+	conf.CommitTimeout = min(commitTimeout, env.Timing.Heartbeat)
 	conf.PreVoteDisabled = !c.PreVote
 	conf.MaxAppendEntries = maxEntries
 	if n := env.Batch.MaxEntries; n > 0 {

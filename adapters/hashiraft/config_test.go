@@ -20,15 +20,14 @@ func TestValidate(t *testing.T) {
 		change func(*Config)
 		valid  bool
 	}{
-		"default":                {func(*Config) {}, true},
-		"local reads":            {func(c *Config) { c.Reads = ReadLocal }, true},
-		"lease reads":            {func(c *Config) { c.Reads = "lease" }, false},
-		"quorum reads":           {func(c *Config) { c.Reads = "quorum" }, false},
-		"no read mode":           {func(c *Config) { c.Reads = "" }, false},
-		"negative LeaderLease":   {func(c *Config) { c.LeaderLease = -1 }, false},
-		"negative CommitTimeout": {func(c *Config) { c.CommitTimeout = -1 }, false},
-		"negative RPCTimeout":    {func(c *Config) { c.RPCTimeout = -1 }, false},
-		"Pipeline of 0":          {func(c *Config) { c.Pipeline = 0 }, false},
+		"default":              {func(*Config) {}, true},
+		"local reads":          {func(c *Config) { c.Reads = ReadLocal }, true},
+		"lease reads":          {func(c *Config) { c.Reads = "lease" }, false},
+		"quorum reads":         {func(c *Config) { c.Reads = "quorum" }, false},
+		"no read mode":         {func(c *Config) { c.Reads = "" }, false},
+		"negative LeaderLease": {func(c *Config) { c.LeaderLease = -1 }, false},
+		"negative RPCTimeout":  {func(c *Config) { c.RPCTimeout = -1 }, false},
+		"Pipeline of 0":        {func(c *Config) { c.Pipeline = 0 }, false},
 	} {
 		c := DefaultConfig()
 		test.change(&c)
@@ -56,8 +55,8 @@ func TestLibraryConfig(t *testing.T) {
 		t.Errorf("%+v", conf)
 	}
 	env.Batch = replica.Batch{}
-	conf = Config{LeaderLease: time.Second, CommitTimeout: time.Minute}.raftConfig(env)
-	if conf.LeaderLeaseTimeout != time.Second || conf.CommitTimeout != time.Minute || !conf.PreVoteDisabled || conf.MaxAppendEntries != 1024 || conf.SnapshotThreshold < 1<<60 {
+	conf = Config{LeaderLease: time.Second}.raftConfig(env)
+	if conf.LeaderLeaseTimeout != time.Second || !conf.PreVoteDisabled || conf.MaxAppendEntries != 1024 || conf.SnapshotThreshold < 1<<60 {
 		t.Errorf("%+v", conf)
 	}
 }

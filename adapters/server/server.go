@@ -46,13 +46,6 @@ type Opener interface {
 	Open(ctx context.Context, all []host.Place, w *host.World) (bench.Dialer, error)
 }
 
-// An Upgrader is a [Server] whose nodes run different processes, such as a newer version, after their
-// first graceful stop.
-type Upgrader interface {
-	// Upgraded returns the processes that a node runs after the upgrade, or nil if they do not change.
-	Upgraded(self int, all []host.Place, w *host.World) []host.Process
-}
-
 // A Transferrer is a [Server] that supports leadership transfer.
 type Transferrer interface {
 	// Transfer asks the leader, from, to transfer leadership to another node.

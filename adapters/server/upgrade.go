@@ -48,9 +48,6 @@ const upgradedSuffix = ".upgraded"
 // prepares the site for them.
 func (c *Cluster) prepareReleases() error {
 	if c.upgrade == nil {
-		if u, ok := c.server.(Upgrader); ok {
-			c.setUpgraded(u.Upgraded, &c.world)
-		}
 		return c.provide()
 	}
 	w := c.world
@@ -59,7 +56,7 @@ func (c *Cluster) prepareReleases() error {
 	if err := attach(clientfuncs.Of(c.upgrade.To), &w); err != nil {
 		return fmt.Errorf("upgrade-to: %w", err)
 	}
-	c.setUpgraded(c.upgrade.processes, &w)
+	c.setUpgraded(&w)
 	err := c.provide()
 	if err == nil {
 		err = c.upgrade.inspect(c.ctx)
@@ -67,11 +64,11 @@ func (c *Cluster) prepareReleases() error {
 	return errors.Join(err, runWithTimeout("close the clients", c.upgrade.To.Close))
 }
 
-func (c *Cluster) setUpgraded(processes func(int, []host.Place, *host.World) []host.Process, w *host.World) {
+func (c *Cluster) setUpgraded(w *host.World) {
 	places := w.Site.Places()
 	for i, p := range places {
 		r := &c.nodes[p.Name].releases
-		r.upgraded = processes(i, places, w)
+		r.upgraded = c.upgrade.processes(i, places, w)
 		for j := range min(len(r.original), len(r.upgraded)) {
 			r.upgraded[j].Connect = r.original[j].Connect // the pipes lead to the client that is in use
 		}

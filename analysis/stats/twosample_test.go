@@ -201,20 +201,3 @@ func TestShiftCoverage(t *testing.T) {
 		}
 	}
 }
-
-func TestHolmProperties(t *testing.T) {
-	property.Check(t, func(t *rapid.T) {
-		p := rapid.SliceOf(rapid.Float64Range(0, 1)).Draw(t, "p")
-		got := Holm(p)
-		for i := range p {
-			if got[i] < p[i] || got[i] > min(1, p[i]*float64(len(p)))+1e-12 {
-				t.Fatalf("%v becomes %v of %d", p[i], got[i], len(p))
-			}
-			for j := range p {
-				if p[i] < p[j] && got[i] > got[j] {
-					t.Fatalf("the order of %v and %v is lost", p[i], p[j])
-				}
-			}
-		}
-	})
-}

@@ -20,19 +20,18 @@ import (
 // Config holds the settings of etcd.
 type Config struct {
 	Binary    string        // the path of the binary
-	Next      string        // the binary that a node runs after its first graceful stop; "" keeps Binary
 	Heartbeat time.Duration // the heartbeat interval; 0 uses the scenario's value
 	Election  time.Duration // the election timeout; 0 uses the scenario's value
 	Reads     string        // linearizable or serializable
 	Route     route.Route   // the application's route: Nodes or Hosts
 	Secret    string        // if not empty, nodes require certificates that are derived from it
 
-	version, nextVersion string // versions of Binary and Next, if known
+	version string // of Binary, if known
 }
 
 // Parse parses the settings. The caller resolves the binary.
 func Parse(settings map[string]string) (Config, error) {
-	c := Config{Reads: settings["reads"], version: settings["version"], nextVersion: settings["upgrade-to"]}
+	c := Config{Reads: settings["reads"], version: settings["version"]}
 	if c.Reads != Linearizable && c.Reads != Serializable {
 		return c, fmt.Errorf("reads: %q: want %s or %s", c.Reads, Linearizable, Serializable)
 	}
@@ -102,15 +101,6 @@ func (c Config) commonArgs(w *host.World) []string {
 		"--heartbeat-interval", millis(cmp.Or(c.Heartbeat, w.Timing.Heartbeat)), "--election-timeout", millis(cmp.Or(c.Election, w.Timing.Election)),
 		"--logger", "zap", "--log-outputs", "stderr",
 	}
-}
-
-// Upgraded returns the processes of a node after its first graceful stop, or nil if they do not change.
-func (c Config) Upgraded(self int, all []host.Place, w *host.World) []host.Process {
-	if c.Next == "" {
-		return nil
-	}
-	c.Binary, c.version = c.Next, c.nextVersion
-	return c.Processes(self, all, w)
 }
 
 func millis(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }
