@@ -200,23 +200,37 @@ func TestFlagsInDocs(t *testing.T) {
 	}
 }
 
-// docExamples returns the examples in the README and the docs.
+// docExamples returns the examples in the README, the docs and their scripts.
 func docExamples(t *testing.T, repository string) (all []example) {
 	for name, text := range pages(t, repository) {
 		text = directive.ReplaceAllString(text, "") // TestSamples runs the blocks that have a directive
 		for _, b := range block.FindAllStringSubmatch(text, -1) {
-			for line := range strings.Lines(strings.ReplaceAll(b[1], "\\\n", "")) { // join continued lines
-				line = strings.TrimPrefix(strings.TrimSpace(line), "$ ")
-				if line = strings.Replace(line, "go run ./cmd/nines ", "nines ", 1); strings.HasPrefix(line, "nines ") {
-					all = append(all, example{name, line})
-				}
-			}
+			all = append(all, commandLines(name, b[1])...)
 		}
 		for _, m := range inline.FindAllStringSubmatch(text, -1) {
 			all = append(all, example{name, strings.Join(strings.Fields(m[1]), " ")})
 		}
 	}
+	scripts, _ := filepath.Glob(filepath.Join(repository, "docs", "example", "*.sh")) // the pattern is well-formed
+	for _, script := range scripts {
+		text, err := os.ReadFile(script)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, commandLines(filepath.Base(script), strings.ReplaceAll(string(text), `"$@"`, ""))...)
+	}
 	slices.SortFunc(all, func(a, b example) int { return strings.Compare(a.from+a.line, b.from+b.line) })
+	return all
+}
+
+// commandLines returns the calls of nines in a terminal session, a shell script or a workflow.
+func commandLines(from, text string) (all []example) {
+	call := regexp.MustCompile(`(?m)^[ -]*(?:\$ |run: )?(?:bin/|go run \./cmd/)?(nines .*)`)
+	expression := regexp.MustCompile(`\$\{\{.*?\}\}`) // of a workflow
+	text = expression.ReplaceAllString(strings.ReplaceAll(text, "\\\n", ""), "1")
+	for _, m := range call.FindAllStringSubmatch(text, -1) {
+		all = append(all, example{from, strings.TrimSpace(m[1])})
+	}
 	return all
 }
 
@@ -278,7 +292,7 @@ func words(line string) (all []string) {
 			if r == ';' {
 				return all
 			}
-		case !open && strings.ContainsRune("#|>", r):
+		case !open && strings.ContainsRune("#|<>", r):
 			return all
 		default:
 			word, open = word+string(r), true

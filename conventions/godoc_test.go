@@ -134,3 +134,53 @@ func findType(t *testing.T, dir, name string) (*ast.TypeSpec, string) {
 	t.Fatalf("%s has no type %s", dir, name)
 	return nil, ""
 }
+
+// The Go names that the docs show are promised to users. TestQuotes covers the code blocks, and this test the text.
+func TestGoNamesInDocsExist(t *testing.T) {
+	declared := map[string]bool{} // package names, and PACKAGE.NAME
+	for _, p := range ourPackages(t) {
+		for _, f := range p.code() {
+			declared[f.ast.Name.Name] = true
+			for _, d := range f.ast.Decls {
+				for _, name := range declaredNames(d) {
+					declared[f.ast.Name.Name+"."+name.Name] = true
+				}
+			}
+		}
+	}
+	mention := regexp.MustCompile("`(([a-z]+)\\.[A-Z][a-z]\\w*)")
+	found := 0
+	for _, d := range documents(t) {
+		for _, m := range mention.FindAllStringSubmatch(d.text, -1) {
+			if !declared[m[2]] || m[2] == "raft" { // the docs mean the libraries of that name
+				continue
+			}
+			if found++; !declared[m[1]] {
+				t.Errorf("%s names %s, which does not exist", d.name, m[1])
+			}
+		}
+	}
+	if found < 10 {
+		t.Errorf("found only %d names", found)
+	}
+}
+
+// declaredNames returns the names that a declaration adds to its package.
+func declaredNames(d ast.Decl) (names []*ast.Ident) {
+	switch d := d.(type) {
+	case *ast.FuncDecl:
+		if d.Recv == nil {
+			names = append(names, d.Name)
+		}
+	case *ast.GenDecl:
+		for _, s := range d.Specs {
+			switch s := s.(type) {
+			case *ast.TypeSpec:
+				names = append(names, s.Name)
+			case *ast.ValueSpec:
+				names = append(names, s.Names...)
+			}
+		}
+	}
+	return names
+}
