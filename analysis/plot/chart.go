@@ -219,6 +219,10 @@ func lineKey(label string, style draw.LineStyle) legendEntry {
 	return legendEntry{label, func(c draw.Canvas) { c.StrokeLine2(style, c.Min.X, c.Center().Y, c.Max.X, c.Center().Y) }}
 }
 
+func glyphKey(label string, style draw.GlyphStyle) legendEntry {
+	return legendEntry{label, func(c draw.Canvas) { c.DrawGlyphNoClip(style, c.Center()) }}
+}
+
 func (s System) key() legendEntry {
 	return legendEntry{s.label(), func(c draw.Canvas) {
 		at := c.Center()

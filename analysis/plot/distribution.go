@@ -222,10 +222,9 @@ func (a outageAxis) draw(dc draw.Canvas, f Format, lines []outageCurve) {
 		p.X.Tick.Marker = tickFunc(decadeTicks)
 	}
 	p.Y.Min, p.Y.Max = 0, 1
-	p.Y.Tick.Marker = withGutter(func(float64, float64) []gonum.Tick {
-		return ticksEvery(0.25, func(v float64) string { return fmt.Sprintf("%g %%", 100*v) }, 0, 1)
-	})
-	p.Add(gridLines(ticksOf(p.X), ticksEvery(0.25, formatPercent, 0, 1)))
+	quarters := ticksEvery(0.25, formatPercent, 0, 1)
+	p.Y.Tick.Marker = withGutter(gonum.ConstantTicks(quarters).Ticks)
+	p.Add(gridLines(ticksOf(p.X), quarters))
 	for _, l := range lines {
 		if len(lines) <= maxBands {
 			low, high := l.band(a)

@@ -32,9 +32,7 @@ func Latency(s System, steps []Step) Chart {
 			keys := []legendEntry{
 				lineKey("p50", stroke(s.tint(), 1, 1.9)),
 				lineKey("p99", stroke(s.tint(), 1, 0.9)),
-				{"max", func(c draw.Canvas) {
-					c.DrawGlyphNoClip(draw.GlyphStyle{Color: s.tint().alpha(0.55), Radius: 1.5, Shape: draw.CircleGlyph{}}, c.Center())
-				}},
+				glyphKey("max", draw.GlyphStyle{Color: s.tint().alpha(0.55), Radius: 1.5, Shape: draw.CircleGlyph{}}),
 			}
 			if slices.ContainsFunc(bins, func(b view.TimePoint) bool { return failureOpacity(b) > 0 }) {
 				keys = append(keys, areaKey("some requests failed", alarm, 0.75))
@@ -61,7 +59,7 @@ func drawLatency(dc draw.Canvas, f Format, s System, plan schedule, bins []view.
 			}
 		}
 	}
-	data := []gonum.Plotter{area(p50, p99, s.tint(), 0.18), dots(worst, s.tint()), line(p99, stroke(s.tint(), 1, 0.9)), line(p50, stroke(s.tint(), 1, 1.9))}
+	data := []gonum.Plotter{area(p50, p99, s.tint(), 0.18), glyphsAt(worst, draw.GlyphStyle{Color: s.tint().alpha(0.55), Radius: 1.1, Shape: draw.CircleGlyph{}}), line(p99, stroke(s.tint(), 1, 0.9)), line(p50, stroke(s.tint(), 1, 1.9))}
 	if len(bins) == 0 {
 		data = append(data, noDataLabel(f))
 	}
@@ -139,15 +137,5 @@ func threshold(v float64, label string, f Format) plotter {
 		c.StrokeLine2(stroke(muted, 0.9, 0.8, 5, 3), c.Min.X, y(v), c.Max.X, y(v))
 		style := textStyle(muted, f.Text*0.9, font.WeightNormal)
 		drawText(c, style, vg.Point{X: c.Min.X + f.length(0.4), Y: y(v) + f.length(0.3)}, label)
-	}
-}
-
-func dots(pts []xy, t tint) plotter {
-	return func(c draw.Canvas, x, y func(float64) vg.Length) {
-		for _, p := range pts {
-			if finite(p.Y) {
-				c.DrawGlyph(draw.GlyphStyle{Color: t.alpha(0.55), Radius: 1.1, Shape: draw.CircleGlyph{}}, vg.Point{X: x(p.X), Y: y(p.Y)})
-			}
-		}
 	}
 }

@@ -56,6 +56,19 @@ func line(pts []xy, style draw.LineStyle) plotter {
 	}
 }
 
+// glyphsAt draws a glyph at each finite point, in each of the styles.
+func glyphsAt(pts []xy, styles ...draw.GlyphStyle) plotter {
+	return func(c draw.Canvas, x, y func(float64) vg.Length) {
+		eachSegment(pts, x, y, func(run []vg.Point) {
+			for _, at := range run {
+				for _, style := range styles {
+					c.DrawGlyphNoClip(style, at)
+				}
+			}
+		})
+	}
+}
+
 // area fills the space between two lines with the same X values, except where either has a gap.
 func area(low, high []xy, t tint, alpha float64) plotter {
 	return func(c draw.Canvas, x, y func(float64) vg.Length) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"golang.org/x/image/font"
+	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -28,9 +29,7 @@ func Saturation(r saturation.Report) Chart {
 		Alt:   kneeAlt(curves),
 		keys: func(Format) []legendEntry {
 			return append(systemKeys(curves), lineKey("open loop", stroke(muted, 1, 1.8)), seriesKey("closed loop", stroke(muted, 1, 1, 3, 2.5)),
-				legendEntry{"unfit", func(c draw.Canvas) {
-					c.DrawGlyphNoClip(draw.GlyphStyle{Color: muted.solid(), Radius: 3, Shape: draw.CrossGlyph{}}, c.Center())
-				}},
+				glyphKey("unfit", draw.GlyphStyle{Color: muted.solid(), Radius: 3, Shape: draw.CrossGlyph{}}),
 				legendEntry{"knee", func(c draw.Canvas) { ring(c, c.Center(), muted) }})
 		},
 		axes:   axisNames{x: "achieved throughput", y: "response time"},
@@ -65,51 +64,37 @@ func drawKnees(dc draw.Canvas, f Format, name string, curves []kneeCurve, slo fl
 	if slo > lo && slo < hi {
 		p.Add(threshold(slo, "SLO "+formatMS(slo), f))
 	}
-	at := func(p kneePoint) xy {
-		v := max(of(p), minLogMS)
-		if math.IsInf(v, 1) {
-			v = top.middle()
-		}
-		return xy{p.x, v}
-	}
+	at := func(p kneePoint) xy { return xy{p.x, min(max(of(p), minLogMS), top.middle())} }
 	for _, c := range curves {
-		p.Add(c.plot(at))
+		c.addTo(p, at)
 	}
 	p.Draw(dc)
 }
 
-// plot draws a system's closed-loop and open-loop curves, and its knee.
-func (c kneeCurve) plot(at func(kneePoint) xy) plotter {
-	return func(canvas draw.Canvas, x, y func(float64) vg.Length) {
-		series := func(points []kneePoint, style draw.LineStyle, mark func(kneePoint, vg.Point)) {
-			pts := make([]xy, len(points))
-			for i, p := range points {
-				pts[i] = at(p)
-			}
-			c.line(pts, style)(canvas, x, y)
-			for i, p := range pts {
-				if finite(p.Y) {
-					mark(points[i], vg.Point{X: x(p.X), Y: y(p.Y)})
-				}
-			}
+// addTo adds a system's closed-loop and open-loop curves, and its knee.
+func (c kneeCurve) addTo(p *gonum.Plot, at func(kneePoint) xy) {
+	var closed, fit, unfit []xy
+	for _, point := range c.closed {
+		closed = append(closed, at(point))
+	}
+	for _, point := range c.open {
+		if point.invalid {
+			unfit = append(unfit, at(point))
+		} else {
+			fit = append(fit, at(point))
 		}
-		solid := draw.GlyphStyle{Color: c.tint().solid(), Radius: 2.6, Shape: c.glyph()}
-		inner := draw.GlyphStyle{Color: paper.solid(), Radius: 1.5, Shape: c.glyph()}
-		series(c.closed, stroke(c.tint(), 0.8, 1, 3, 2.5), func(_ kneePoint, at vg.Point) {
-			canvas.DrawGlyphNoClip(solid, at)
-			canvas.DrawGlyphNoClip(inner, at)
-		})
-		fit := slices.DeleteFunc(slices.Clone(c.open), func(p kneePoint) bool { return p.invalid })
-		series(fit, stroke(c.tint(), 1, 1.8), func(_ kneePoint, at vg.Point) { canvas.DrawGlyphNoClip(solid, at) })
-		unfit := slices.DeleteFunc(slices.Clone(c.open), func(p kneePoint) bool { return !p.invalid })
-		series(unfit, stroke(c.tint(), 0, 0), func(_ kneePoint, at vg.Point) {
-			canvas.DrawGlyphNoClip(draw.GlyphStyle{Color: c.tint().solid(), Radius: 3, Shape: draw.CrossGlyph{}}, at)
-		})
-		if c.knee != nil {
-			p := at(*c.knee)
-			canvas.StrokeLine2(stroke(c.tint(), 0.8, 0.9, 1.5, 2), x(p.X), canvas.Min.Y, x(p.X), y(p.Y))
-			ring(canvas, vg.Point{X: x(p.X), Y: y(p.Y)}, c.tint())
-		}
+	}
+	solid := draw.GlyphStyle{Color: c.tint().solid(), Radius: 2.6, Shape: c.glyph()}
+	inner := draw.GlyphStyle{Color: paper.solid(), Radius: 1.5, Shape: c.glyph()}
+	p.Add(c.line(closed, stroke(c.tint(), 0.8, 1, 3, 2.5)), glyphsAt(closed, solid, inner))
+	p.Add(c.line(fit, stroke(c.tint(), 1, 1.8)), glyphsAt(fit, solid))
+	p.Add(glyphsAt(unfit, draw.GlyphStyle{Color: c.tint().solid(), Radius: 3, Shape: draw.CrossGlyph{}}))
+	if c.knee != nil {
+		knee := at(*c.knee)
+		p.Add(plotter(func(canvas draw.Canvas, x, y func(float64) vg.Length) {
+			canvas.StrokeLine2(stroke(c.tint(), 0.8, 0.9, 1.5, 2), x(knee.X), canvas.Min.Y, x(knee.X), y(knee.Y))
+			ring(canvas, vg.Point{X: x(knee.X), Y: y(knee.Y)}, c.tint())
+		}))
 	}
 }
 

@@ -183,15 +183,13 @@ func drawScoreCurves(dc draw.Canvas, f Format, title string, curves []scoreCurve
 			shown = append(shown, xy{point.X, min(max(point.Y, lo), hi)})
 		}
 		p.Add(c.line(shown, stroke(c.tint(), 1, 1.6)))
-		p.Add(plotter(func(canvas draw.Canvas, x, y func(float64) vg.Length) {
-			for _, point := range shown {
-				style := draw.GlyphStyle{Color: c.tint().solid(), Radius: 2.6, Shape: c.glyph()}
-				if point.X == c.unsure {
-					style.Shape = draw.CrossGlyph{}
-				}
-				canvas.DrawGlyphNoClip(style, vg.Point{X: x(point.X), Y: y(point.Y)})
+		for _, point := range shown {
+			style := draw.GlyphStyle{Color: c.tint().solid(), Radius: 2.6, Shape: c.glyph()}
+			if point.X == c.unsure {
+				style.Shape = draw.CrossGlyph{}
 			}
-		}))
+			p.Add(glyphsAt([]xy{point}, style))
+		}
 	}
 	p.Draw(dc)
 }

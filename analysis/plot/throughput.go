@@ -120,21 +120,26 @@ func throughputTop(bins []view.TimePoint) float64 {
 	return max(top, 1.08*attempts, 1)
 }
 
+// bursts returns the highest point of each run of points above top.
+func bursts(pts []xy, top float64) (highest []xy) {
+	for i, p := range pts {
+		switch {
+		case !(p.Y > top):
+		case i == 0 || !(pts[i-1].Y > top):
+			highest = append(highest, p)
+		case p.Y > highest[len(highest)-1].Y:
+			highest[len(highest)-1] = p
+		}
+	}
+	return highest
+}
+
 // peaks marks each burst beyond the top of the axis with a small triangle and its maximum value.
 func peaks(pts []xy, t tint, top float64, f Format) plotter {
 	return func(c draw.Canvas, x, y func(float64) vg.Length) {
 		style := aligned(textStyle(t, f.Text*0.85, font.WeightNormal), text.XLeft)
 		clear := vg.Length(-1e9)
-		for i := 0; i < len(pts); i++ {
-			if !(pts[i].Y > top) {
-				continue
-			}
-			peak := pts[i]
-			for ; i < len(pts) && pts[i].Y > top; i++ {
-				if pts[i].Y > peak.Y {
-					peak = pts[i]
-				}
-			}
+		for _, peak := range bursts(pts, top) {
 			at := vg.Point{X: x(peak.X), Y: c.Max.Y}
 			c.SetColor(t.solid())
 			c.Fill(polygon(at, at.Add(vg.Point{X: -2.6, Y: -4.5}), at.Add(vg.Point{X: 2.6, Y: -4.5})))

@@ -104,30 +104,26 @@ func (s Scales) pointsOf(t *analysis.Summary) int {
 func Tracks(t *analysis.Summary, steps []Step, s Scales) []Track {
 	bins, per := view.Timeline(t, s.pointsOf(t))
 	width := float64(per) * float64(t.BinMS) / 1000
-	out := []Track{rateTrack(t, bins, width, s)}
+	faults := spans(t, steps)
+	out := []Track{rateTrack(t, bins, width, faults, s)}
 	if slices.ContainsFunc(bins, func(b view.TimePoint) bool { return !math.IsNaN(b.Max) }) { // a running trial has no latencies yet
-		out = append(out, responseTrack(t, bins, width, s))
+		out = append(out, responseTrack(t, bins, width, faults, s))
 	}
 	if highestLag(t) > 0 {
 		s.lag = max(s.lag, highestLag(t))
-		out = append(out, lagTrack(t, s))
+		out = append(out, lagTrack(t, faults, s))
 	}
-	for i := range out {
-		out[i].SVG = template.HTML(strings.Replace(string(out[i].SVG), "<!--bands-->", trackBands(spans(t, steps), out[i].PerSecond), 1))
-	}
-	if lanes, ok := nodesTrack(t, steps, s); ok {
+	if lanes, ok := nodesTrack(t, faults, s); ok {
 		out = append(out, lanes)
 	}
-	for i := range out[:len(out)-1] { // only the last track shows the time axis
-		out[i].X = nil
-	}
+	out[len(out)-1].X = timeTicks(s.seconds) // only the last track shows the time axis
 	return out
 }
 
-// open starts an SVG whose Y axis points up, from 0 to high.
-func (c *Track) open(b *strings.Builder, high float64) {
-	fmt.Fprintf(b, `<svg viewBox="0 %s %s %s" preserveAspectRatio="none" role="img" aria-label="%s"><g transform="scale(1 -1)">`,
-		formatCoord(-high), formatCoord(c.Seconds*c.PerSecond), formatCoord(high), html.EscapeString(sanitize(c.Alt)))
+// setSVG draws the paths over the faults, in an SVG whose Y axis points up, from 0 to high.
+func (c *Track) setSVG(high float64, faults []span, paths string) {
+	c.SVG = template.HTML(fmt.Sprintf(`<svg viewBox="0 %s %s %s" preserveAspectRatio="none" role="img" aria-label="%s"><g transform="scale(1 -1)">%s</g></svg>`,
+		formatCoord(-high), formatCoord(c.Seconds*c.PerSecond), formatCoord(high), html.EscapeString(sanitize(c.Alt)), trackBands(faults, c.PerSecond)+paths))
 }
 
 // formatCoord formats a coordinate as an integer.
@@ -192,7 +188,7 @@ func relativePoint(dx, dy int) string {
 	return fmt.Sprintf(" %d %d", dx, dy)
 }
 
-func rateTrack(t *analysis.Summary, bins []view.TimePoint, width float64, s Scales) Track {
+func rateTrack(t *analysis.Summary, bins []view.TimePoint, width float64, faults []span, s Scales) Track {
 	c := Track{Kind: "rate", Title: "Requests per second", Seconds: s.seconds, PerSecond: 2 / width, Unit: width, // one Y unit is one request
 		Alt:  throughputAlt(System{Name: t.Facts.System}, t),
 		Keys: []TrackKey{{"due", "offered"}, {"good", "within SLO"}, {"done", "succeeded"}}}
@@ -200,8 +196,6 @@ func rateTrack(t *analysis.Summary, bins []view.TimePoint, width float64, s Scal
 		return func(b view.TimePoint) float64 { return of(b) * c.Unit }
 	}
 	var b strings.Builder
-	c.open(&b, math.Ceil(s.rate*c.Unit))
-	b.WriteString("<!--bands-->")
 	trackLine(&b, "good", "within SLO", bins, scaled(func(b view.TimePoint) float64 { return b.Good }), true)
 	trackLine(&b, "due", "offered", bins, scaled(func(b view.TimePoint) float64 { return b.Due }), false)
 	if view.Retried(t) {
@@ -209,9 +203,7 @@ func rateTrack(t *analysis.Summary, bins []view.TimePoint, width float64, s Scal
 		trackLine(&b, "attempts", "attempts", bins, scaled(func(b view.TimePoint) float64 { return b.Attempts }), false)
 	}
 	trackLine(&b, "done", "succeeded", bins, scaled(func(b view.TimePoint) float64 { return b.Done }), false)
-	b.WriteString("</g></svg>")
-	c.SVG = template.HTML(b.String())
-	c.X = timeTicks(s.seconds)
+	c.setSVG(math.Ceil(s.rate*c.Unit), faults, b.String())
 	for _, tick := range linearTicks(3, formatCount)(0, s.rate) {
 		c.Y = append(c.Y, TrackTick{tick.Value, 100 * tick.Value * c.Unit / math.Ceil(s.rate*c.Unit), tick.Label})
 	}
@@ -221,25 +213,15 @@ func rateTrack(t *analysis.Summary, bins []view.TimePoint, width float64, s Scal
 
 // trackPeaks returns a label for the maximum of each burst beyond the top of the axis.
 func trackPeaks(bins []view.TimePoint, s Scales) (out []TrackTick) {
-	for i := 0; i < len(bins); i++ {
-		if bins[i].Done <= s.rate {
-			continue
+	for _, peak := range bursts(points(bins, func(b view.TimePoint) float64 { return b.Done }), s.rate) {
+		if n := len(out); n == 0 || peak.X-out[n-1].At >= s.seconds/6 { // or else it is too close to the previous label
+			out = append(out, TrackTick{peak.X, 100 * peak.X / s.seconds, formatCount(roundTo(peak.Y, 2))})
 		}
-		peak := bins[i]
-		for ; i < len(bins) && bins[i].Done > s.rate; i++ {
-			if bins[i].Done > peak.Done {
-				peak = bins[i]
-			}
-		}
-		if n := len(out); n > 0 && peak.At-out[n-1].At < s.seconds/6 { // too close to the previous label
-			continue
-		}
-		out = append(out, TrackTick{peak.At, 100 * peak.At / s.seconds, formatCount(roundTo(peak.Done, 2))})
 	}
 	return out
 }
 
-func responseTrack(t *analysis.Summary, bins []view.TimePoint, width float64, s Scales) Track {
+func responseTrack(t *analysis.Summary, bins []view.TimePoint, width float64, faults []span, s Scales) Track {
 	c := Track{Kind: "response", Title: "Response time", Seconds: s.seconds, PerSecond: 2 / width, Unit: perDecade, Low: s.low,
 		Alt: fmt.Sprintf("Response p50 %s, p99 %s, worst %s over the whole period.",
 			formatLatency(float64(t.Response.P50)), formatLatency(float64(t.Response.P99)), formatLatency(float64(t.Response.Max))),
@@ -261,14 +243,10 @@ func responseTrack(t *analysis.Summary, bins []view.TimePoint, width float64, s 
 		}
 	}
 	var b strings.Builder
-	c.open(&b, high)
-	b.WriteString("<!--bands-->")
 	trackLine(&b, "max", "max", bins, at(func(b view.TimePoint) float64 { return b.Max }), false)
 	trackLine(&b, "p99", "p99", bins, at(func(b view.TimePoint) float64 { return b.P99 }), false)
 	trackLine(&b, "p50", "p50", bins, at(func(b view.TimePoint) float64 { return b.P50 }), false)
-	b.WriteString("</g></svg>")
-	c.SVG = template.HTML(b.String())
-	c.X = timeTicks(s.seconds)
+	c.setSVG(high, faults, b.String())
 	for _, tick := range decadeTicks(s.low, s.top) {
 		if height := perDecade * math.Log10(tick.Value/s.low); tick.Label != "" {
 			c.Y = append(c.Y, TrackTick{tick.Value, 100 * height / high, tick.Label})
@@ -316,10 +294,9 @@ func TrackBands(t *analysis.Summary, steps []Step, s Scales) (out []TrackBand) {
 
 // LinearTicks returns the ticks of a linear axis from 0 to top milliseconds.
 func LinearTicks(top float64) (out []TrackTick) {
-	written := func(ms float64) string { return formatMS(ms) }
-	ticks := linearTicks(4, written)(0, top)
+	ticks := linearTicks(4, formatMS)(0, top)
 	if slices.ContainsFunc(ticks, func(t gonum.Tick) bool { return len(t.Label) > 5 }) { // long labels such as "100 ms" need more room
-		ticks = linearTicks(2, written)(0, top)
+		ticks = linearTicks(2, formatMS)(0, top)
 	}
 	for _, t := range ticks {
 		out = append(out, TrackTick{t.Value, 100 * t.Value / top, t.Label})

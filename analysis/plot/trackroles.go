@@ -15,8 +15,8 @@ import (
 
 // nodesTrack returns a track with one lane for the cluster, or for each shard, and one per node. The lanes show
 // outages, and when each node was leader, down or isolated. It returns false if there is nothing to draw.
-func nodesTrack(t *analysis.Summary, steps []Step, s Scales) (Track, bool) {
-	c := Track{Kind: "nodes", Title: "Node roles and availability", Seconds: s.seconds, PerSecond: 1000, Unit: 1, X: timeTicks(s.seconds)}
+func nodesTrack(t *analysis.Summary, faults []span, s Scales) (Track, bool) {
+	c := Track{Kind: "nodes", Title: "Node roles and availability", Seconds: s.seconds, PerSecond: 1000, Unit: 1}
 	lanes := trackLanes{trial: t, end: analysis.MS(s.seconds * 1000), paths: map[string]*strings.Builder{}}
 	if len(t.ByShard) > 0 {
 		c.Title = "Shards and node roles"
@@ -32,7 +32,7 @@ func nodesTrack(t *analysis.Summary, steps []Step, s Scales) (Track, bool) {
 	c.Alt = sanitize(nodesAlt(t))
 	var b strings.Builder
 	fmt.Fprintf(&b, `<svg viewBox="0 0 %s %d" preserveAspectRatio="none" role="img" aria-label="%s">`, formatCoord(s.seconds*1000), len(c.Rows)*laneUnits, html.EscapeString(c.Alt))
-	b.WriteString(trackBands(spans(t, steps), c.PerSecond))
+	b.WriteString(trackBands(faults, c.PerSecond))
 	for _, k := range laneKeys {
 		if p := paths[k.Class]; p != nil {
 			fmt.Fprintf(&b, `<path class="%s" data-of="%s" d="%s"/>`, k.Class, k.Text, p)
