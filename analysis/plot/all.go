@@ -31,31 +31,17 @@ func All(summaries []analysis.Summary) []Chart {
 	steps := Steps(summaries)
 	few := len(Systems(summaries)) <= ManySystems
 	var charts []Chart
-	if c, ok := FailoverTable(summaries); ok {
-		charts = append(charts, c)
-	}
 	if few && !anyShared(summaries) {
 		charts = append(charts, Percentiles(summaries))
 	}
 	if c, ok := Histogram(summaries); ok && few {
 		charts = append(charts, c)
 	}
-	if c, ok := Timeouts(summaries); ok {
-		charts = append(charts, c)
-	}
+	charts = append(charts, Sweeps(summaries)...)
 	if len(steps) > 0 {
 		charts = append(charts, Gaps(summaries))
 	}
 	charts = append(charts, Outages(summaries)...)
-	if c, ok := Load(summaries); ok {
-		charts = append(charts, c)
-	}
-	if c, ok := Doubt(summaries); ok {
-		charts = append(charts, c)
-	}
-	charts = append(charts, Retries(summaries)...)
-	charts = append(charts, Contention(summaries)...)
-	charts = append(charts, Conflicts(summaries)...)
 	if few {
 		for _, s := range Systems(summaries) {
 			charts = append(charts, OverTime(s, steps)...)

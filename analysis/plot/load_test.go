@@ -37,24 +37,25 @@ func TestLoad(t *testing.T) {
 		cell("b,nodes=3,rate=200", "200", 200, 5, math.Inf(1)),
 		cell("a,nodes=3,rate=1e3", "1e3", 1000, 3, 8), // a second trial of the first cell
 	}
-	c, ok := plot.Load(all)
-	if !ok {
-		t.Fatal("there is no chart")
+	charts := plot.Sweeps(all)
+	if len(charts) != 1 {
+		t.Fatalf("%d charts, want 1", len(charts))
 	}
-	wantValues(t, c.Alt, "a,nodes=3", "200", "2 ms", "3 ms", "1k", "2 ms", "6 ms", "b,nodes=3", "200", "5 ms")
+	c := charts[0]
+	wantValues(t, c.Alt, "2 ms at 200/s, 2 ms at 1000/s", "5 ms at 200/s", "3 ms at 200/s, 6 ms at 1000/s", "failed at 200/s")
 	golden.Open(t).Check(t, "alt", c.Alt)
 	if _, err := c.SVG(plot.Page); err != nil {
 		t.Error(err)
 	}
 	// Latency can be zero in virtual time.
-	instant, _ := plot.Load([]analysis.Summary{cell("n,rate=1", "1", 1, 0, 0), cell("n,rate=2", "2", 2, 0, 0)})
+	instant := plot.Sweeps([]analysis.Summary{cell("n,rate=1", "1", 1, 0, 0), cell("n,rate=2", "2", 2, 0, 0)})[0]
 	if _, err := instant.SVG(plot.Page); err != nil {
 		t.Error(err)
 	}
-	if _, ok := plot.Load(all[2:3]); ok {
+	if plot.Sweeps(all[2:3]) != nil {
 		t.Error("a chart of one point")
 	}
-	if _, ok := plot.Load([]analysis.Summary{{Facts: results.Facts{System: "a", Rate: 5}}}); ok {
+	if plot.Sweeps([]analysis.Summary{{Facts: results.Facts{System: "a", Rate: 5}}}) != nil {
 		t.Error("a chart where the load does not vary")
 	}
 }

@@ -22,29 +22,6 @@ type System struct {
 	judged bool // merged is the mark of the values that are drawn, and overrides those of the trials
 }
 
-// mergeCell adds the trials of a matrix cell to the list element with the given name, creating the
-// element if necessary, and returns it. of returns the System that an element embeds.
-func mergeCell[T any](list *[]T, cell System, name string, of func(*T) *System) *T {
-	at := slices.IndexFunc(*list, func(t T) bool { return of(&t).Name == name })
-	if at < 0 {
-		at = len(*list)
-		var t T
-		*of(&t) = System{Name: name, Index: at, hue: cell.hue}
-		*list = append(*list, t)
-	}
-	t := &(*list)[at]
-	of(t).Trials = append(of(t).Trials, cell.Trials...)
-	of(t).judged = cell.judged
-	of(t).merged = Worse(of(t).merged, cell.Mark())
-	return t
-}
-
-// sweepSystem returns the System under which the ith sweep of a run is drawn.
-func sweepSystem(all []analysis.Summary, i int, w view.Sweep, status view.Status) System {
-	trials := w.Trials()
-	return System{Name: w.Name, Index: i, Trials: trials, hue: hueOf(all, trials[0])}.marked(status)
-}
-
 // BaseName returns a trial's system label without the values that a matrix added.
 func BaseName(t *analysis.Summary) string { return view.BaseName(&t.Facts) }
 

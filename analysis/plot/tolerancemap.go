@@ -38,7 +38,8 @@ const (
 // appearance.
 func ToleranceMaps(all []analysis.Summary) (maps []ToleranceMap) {
 	for i, m := range view.Of(all).ToleranceSweeps() {
-		maps = append(maps, ToleranceMap{sweepSystem(all, i, m.Sweep, m.Status), m.Rows})
+		system := System{Name: m.Name, Index: i, Trials: m.Trials, hue: hueOf(all, m.Trials[0])}
+		maps = append(maps, ToleranceMap{system.marked(m.Status), m.Rows})
 	}
 	return maps
 }

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"nines/analysis"
 	"nines/analysis/compare"
 	"nines/analysis/plot"
 	"nines/internal/comparison/scorecard"
@@ -24,15 +23,13 @@ func chartsOfEveryKind(t *testing.T) map[string][]plot.Chart {
 	if err != nil {
 		t.Fatal(err)
 	}
-	failover, _ := plot.FailoverTable(slices.DeleteFunc(slices.Clone(runs["cells"]()), func(s analysis.Summary) bool { return s.Episodes[0].For != 3000 }))
 	all := map[string][]plot.Chart{
-		"failover":   {failover},
 		"compare":    ComparisonCharts(&c, a, b)[:2],
 		"search":     {plot.Saturation(singleSystemSearch())},
 		"projection": {plot.Downtime(projections(t))},
 		"scorecard":  ScorecardCharts(&scorecard.Card{Rows: []scorecard.Row{scoredRow("raft", 5000, 1), scoredRow("paxos", 5200, 1)}}),
 	}
-	for _, name := range []string{"quickstart", "censored", "blocking", "tolerance", "hostile", "campaign", "timeouts", "losing", "crowd", "empty"} {
+	for _, name := range []string{"quickstart", "censored", "blocking", "tolerance", "hostile", "campaign", "timeouts", "checkpoint", "losing", "crowd", "empty"} {
 		all[name] = Charts(manifest(), runs[name]())
 	}
 	return all

@@ -12,7 +12,7 @@ import (
 	"nines/results"
 )
 
-func TestContentionHasTablesAndAChartForEachCondition(t *testing.T) {
+func TestContentionHasATableAndAChart(t *testing.T) {
 	var all []analysis.Summary
 	s := plottest.Commit()[0]
 	s.Facts.Object = bench.Accounts
@@ -27,18 +27,19 @@ func TestContentionHasTablesAndAChartForEachCondition(t *testing.T) {
 			all = append(all, s)
 		}
 	}
-	mustSay(t, text(tablesIn(all, "contention")...), "links=lan", "links=3-region", "2pc | 8.00 | 60.0", "2pc | 92% | 40%")
-	charts := plot.Contention(all)
-	if len(charts) != 2 {
-		t.Fatalf("%d charts, want 2", len(charts))
+	mustSay(t, text(tablesIn(all, "sweeps")...), "2pc, links=lan | 8 | 8.00 ops/s | 92%", "2pc, links=3-region | 60 | 60.0 ops/s | 40%")
+	mustSay(t, text(summarize(all).Tables...), "2pc, links=lan | 8.00 | 60.0", "2pc, links=3-region | 92% | 40%")
+	charts := plot.Sweeps(all)
+	if len(charts) != 1 {
+		t.Fatalf("%d charts, want 1", len(charts))
 	}
-	mustSay(t, charts[1].Alt, "2pc with 8 accounts: 8.00 commits per second, 92% aborts")
-	if _, err := charts[1].SVG(plot.Page); err != nil {
+	mustSay(t, charts[0].Alt, "2pc, links=3-region, commits: 8/s at 8, 60/s at 60", "92% at 8, 40% at 60")
+	if _, err := charts[0].SVG(plot.Page); err != nil {
 		t.Error(err)
 	}
 }
 
-func TestConflictsHaveTablesAndAPanelForEachRegion(t *testing.T) {
+func TestConflictsHaveATableAndAPanelForEachRegion(t *testing.T) {
 	var all []analysis.Summary
 	s := plottest.Commit()[0]
 	s.Episodes = nil
@@ -56,12 +57,12 @@ func TestConflictsHaveTablesAndAPanelForEachRegion(t *testing.T) {
 		s.ByRegion = []speed.RegionLatency{{Region: "near", Response: latency(10 + percent)}, {Region: "far", Response: latency(30 + percent)}}
 		all = append(all, s)
 	}
-	mustSay(t, text(tablesIn(all, "conflicts")...), "0% | 50%", "epaxos | 20.0 ms | 70.0 ms", "epaxos | 40.0 ms | 140 ms")
-	charts := plot.Conflicts(all)
+	mustSay(t, text(tablesIn(all, "sweeps")...), "epaxos | 0% | 20.0 ms | 40.0 ms | 10.0 ms | 30.0 ms", "epaxos | 50% | 70.0 ms | 140 ms | 60.0 ms | 80.0 ms")
+	charts := plot.Sweeps(all)
 	if len(charts) != 1 {
 		t.Fatalf("%d charts, want 1", len(charts))
 	}
-	mustSay(t, charts[0].Alt, "near, epaxos, 0% conflicts: p50 10 ms, p99 20 ms", "far, epaxos, 50% conflicts: p50 80 ms, p99 160 ms")
+	mustSay(t, charts[0].Alt, "near: 10 ms at 0%, 60 ms at 50%", "far: 30 ms at 0%, 80 ms at 50%")
 	if _, err := charts[0].SVG(plot.Narrow); err != nil {
 		t.Error(err)
 	}

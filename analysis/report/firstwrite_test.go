@@ -8,9 +8,6 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/analysis/internal/render"
-	"nines/analysis/internal/section"
-	"nines/analysis/plot"
 	"nines/bench"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -88,7 +85,7 @@ func TestFirstWriteIsDefined(t *testing.T) {
 	golden.Open(t).Check(t, "verbose summary", summaryOf(t, analyzed(injected(silentPrimary)), View{Verbose: true}))
 }
 
-func TestFailoverTableShowsTheFirstWrite(t *testing.T) {
+func TestTableOfFaultsShowsTheFirstWrite(t *testing.T) {
 	var all []analysis.Summary
 	for _, system := range []string{"bursts", "plain"} {
 		for _, fault := range []string{"crash(leader)", "host-down(leader)"} {
@@ -105,22 +102,9 @@ func TestFailoverTableShowsTheFirstWrite(t *testing.T) {
 			}
 		}
 	}
-	messages := golden.Open(t)
-	tables := tablesIn(all, "failover-table")
-	got := text(tables...)
-	messages.Check(t, "table", got)
-	mustSay(t, got, "| | 18.0 s (18.0 to 18.0)")
-	if n := len(tables[0].Rows); n != 3 {
-		t.Fatalf("%d rows, want one for each system and one for the first write of bursts", n)
+	got := text(tablesIn(all, "overview")...)
+	golden.Open(t).Check(t, "table", got)
+	if n := strings.Count(got, "| 18.0 s |"); n != 1 {
+		t.Errorf("%d times to the first write, want only that of bursts under host-down:\n%s", n, got)
 	}
-	page, err := render.RunPage(section.NewReport(manifest(), all), "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	mustSay(t, string(page), tables[0].Rows[1][0].Text)
-	chart, _ := plot.FailoverTable(all)
-	if strings.Count(chart.Alt, " 18") != 1 {
-		t.Errorf("want the first write once, but the chart shows: %s", chart.Alt)
-	}
-	messages.Check(t, "chart", chart.Alt)
 }

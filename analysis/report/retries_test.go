@@ -184,13 +184,13 @@ func TestRetrySweepHasATableAndAChart(t *testing.T) {
 			all = append(all, s)
 		}
 	}
-	mustSay(t, text(tablesIn(all, "retries")...), "tries=1 | 200/s | 300 ms", "tries=4 | 100/s | 300 ms", "tries=4 | 200/s | ≥ 5.60 s")
+	mustSay(t, text(tablesIn(all, "sweeps")...), "tries=1 | 200/s | 300 ms", "tries=4 | 100/s | 300 ms", "tries=4 | 200/s | ≥ 5.60 s")
 	mustSay(t, text(tablesIn(all, "after-healing")...), "≥ 5.60 s | 4.00", "300 ms | 1.00")
-	charts := plot.Retries(all)
-	if len(charts) != 1 {
-		t.Fatalf("%d charts, want 1", len(charts))
+	charts := plot.Sweeps(all)
+	if len(charts) == 0 || charts[0].Name != "retries" {
+		t.Fatalf("got the charts %q, want that of retries first", chartNames(all))
 	}
-	mustSay(t, charts[0].Alt, "tries=4 at 200 requests per second: ≥ 5.6 s after a fault of 2 s")
+	mustSay(t, charts[0].Alt, "300 ms at 100/s, ≥ 5.6 s at 200/s")
 	if _, err := charts[0].SVG(plot.Narrow); err != nil {
 		t.Error(err)
 	}

@@ -59,8 +59,8 @@ func TestSectionContent(t *testing.T) {
 		run           []analysis.Summary
 		values        []string // cells whose values were computed independently of the report
 	}{
-		{"restart times", "snapshots", checkpointed(), []string{"etcdraft | 500 |", "| 1 | 250 | 250; hashiraft | 500", "5000 |"}},
-		{"election timeouts", "timeouts", electionTimeoutRun(), []string{"etcdraft | 100ms | 10ms | 2 | 100 | 100 | 5.00; etcdraft | 1s | 100ms | 2 | 1000 | 1000", "etcdraft | 2s..3s"}},
+		{"restart times", "sweeps", checkpointed(), []string{"etcdraft | 500 |", "| 250 ms | 250 ms; hashiraft | 500", "5000 |"}},
+		{"election timeouts", "sweeps", electionTimeoutRun(), []string{"etcdraft | 100ms | 100 ms | 5.00 | 100 ms | 2; etcdraft | 1s | 1.00 s | under 3 | 1.00 s | 2", "etcdraft | 2s..3s"}},
 		{"replicas", "redundancy", runs["redundancy"](), []string{"| 3000 | 3.00 | 30.0;", "| 400 | 1 of 1;", "| 3200 | 0 of 1;", "| n/a | n/a;"}},
 		{"failover phases", "failover", failoverRun(), []string{"etcdraft | 1 | 1012 | 1032 | 1060 | 1402 |", "22 ms"}},
 		{"the killed follower alone is down", "by-node", manyEpisodes(), []string{"etcdraft | 40 | 3150 (3150 to 3150) | 0 |"}},
@@ -99,7 +99,7 @@ func TestSectionContent(t *testing.T) {
 }
 
 func TestSpecialSectionsNeedTheirMatrix(t *testing.T) {
-	special := []string{"knees", "controls", "commit-cost", "blocking", "contention", "conflicts", "retries", "after-healing", "policies", "published", "timeouts", "snapshots", "redundancy", "tolerance", "distribution", "simulated", "in-doubt", "lost-writes"}
+	special := []string{"knees", "controls", "commit-cost", "sweeps", "after-healing", "policies", "published", "redundancy", "tolerance", "distribution", "simulated", "in-doubt", "lost-writes"}
 	for _, p := range section.NewReport(manifest(), runs["repeats"]()).Parts(section.Page) {
 		if slices.Contains(special, p.Section) && len(p.Tables) > 0 {
 			t.Errorf("a plain run has the section %s:\n%s", p.Section, text(p.Tables...))

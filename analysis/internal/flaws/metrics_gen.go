@@ -140,6 +140,8 @@ var metrics = []Metric{
 	{"any_outages", "outage_count", false, 0, ""},
 	{"any_outage_total_ms", "downtime", false, 0, ""},
 	{"any_outage_max_ms", "duration", false, 0, ""},
+	{"unnecessary_elections_per_hour", "outage_count", false, 0, ""},
+	{"orphaned_time_in_doubt_ms", "duration", false, 0, ""},
 	{"detect_ms", "duration", false, 0, ""},
 	{"out_ms", "downtime", false, 0, ""},
 	{"out_slo_ms", "downtime", false, 0, ""},

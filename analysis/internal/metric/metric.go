@@ -255,7 +255,7 @@ func (m Metric) unless(absent func(*analysis.Summary) bool) Metric {
 }
 
 var catalog = sync.OnceValue(func() []Metric {
-	all := slices.Concat(columns(), derived(), latencies(), duringFaults(), messages(), holders(), watchers(), transactions(), operations(), redundancyMetrics(), anyKind(), measures())
+	all := slices.Concat(columns(), derived(), latencies(), duringFaults(), messages(), holders(), watchers(), transactions(), operations(), redundancyMetrics(), anyKind(), tuning(), measures())
 	for i, m := range all {
 		m.Group = cmp.Or(m.Group, flaws.All)
 		all[i] = m.overShards().overOperations().withSharedOutages().overMissing().withholding()

@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/section"
+	"nines/analysis/internal/sweep"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
 	"nines/analysis/project"
@@ -96,7 +97,7 @@ func leadPage(r *section.Report, parts []section.Part) *page {
 	}
 	// Omit the bar chart for a saturation search or a sweep of election timeouts or of retries, where its many bars
 	// would obscure the main result.
-	isSweep := len(r.Run.TimeoutSweeps()) > 0 || len(r.Run.RetrySweeps()) > 0
+	isSweep := sweep.Find(r.Run, sweep.Timeouts) != nil || sweep.Find(r.Run, sweep.Retries) != nil
 	if r.Run.Purpose == view.Measurement && r.Search == nil && !isSweep {
 		p.Board = boardOf(r.Run, r.Summaries)
 		p.BoardBelow = !slices.ContainsFunc(p.Lead, func(t htmlTable) bool { return t.bars && t.Long() }) || r.LeadsWithFaultTable()
@@ -167,7 +168,6 @@ func RunPage(r *section.Report, dir string) ([]byte, error) {
 		}
 	}
 	if r.Run.Purpose == view.Measurement && len(all) > 0 {
-		p.DetailFigures = p.figures(optional(plot.FailoverTable(all)), section.Outage)
 		if few && len(steps) > 0 {
 			p.DetailFigures = append(p.DetailFigures, p.figures([]plot.Chart{plot.Gaps(all)}, section.Outage, section.Probes)...)
 		}

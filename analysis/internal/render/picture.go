@@ -1,8 +1,6 @@
 package render
 
 import (
-	"slices"
-
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
@@ -21,9 +19,7 @@ func answerCharts(r *section.Report) (charts []illustration) {
 	case r.Run.Purpose != view.Measurement || len(all) == 0:
 		return charts
 	}
-	return slices.Concat(charts, illustrate(optional(plot.Timeouts(all)), section.Outage),
-		illustrate(plot.Retries(all)), illustrate(plot.Contention(all)), illustrate(plot.Conflicts(all), section.ResponseTime),
-		illustrate(optional(plot.Doubt(all)), section.InDoubt), illustrate(optional(plot.Load(all)), section.ResponseTime, section.OpenLoop))
+	return append(charts, illustrate(plot.Sweeps(all))...)
 }
 
 // addPictures puts the chart that fits the run on the first screen, and the other main charts below it.

@@ -2,11 +2,9 @@ package section
 
 import (
 	"slices"
-	"strings"
 
 	"nines/analysis"
 	"nines/analysis/internal/faultgrid"
-	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/faultstages"
 )
@@ -92,34 +90,6 @@ func (r *Report) NeedsHeatMap() bool {
 	run := r.Run
 	faultsApart := len(run.Cells) > len(run.Systems) // each trial has only some of the faults
 	return r.LeadsWithFaultTable() && (len(run.Faults) > fewFaults || len(run.Systems) > fewSystems || faultsApart)
-}
-
-// faultCells has a row for each cell of [faultTable].
-func faultCells(r *Report) Table {
-	if !r.LeadsWithFaultTable() {
-		return Table{}
-	}
-	grid := faultTable(r)
-	outage := metricColumn(r.Run.FaultTable().Metric.Metric())
-	t := newTable("Cells of the table of faults by systems", 2, nameColumn("fault"), nameColumn("system"), nameColumn("expression"),
-		outage.spread(IntervalOrRange), outage.headed("worst seen"), numberColumn("up when the fault ended"),
-		metricColumn(metric.FaultSuccessRatio.Metric()), proseColumn("significantly worse than"))
-	t.Inline = true
-	for _, row := range grid.Rows {
-		for i, c := range row[1:] {
-			h := c.Heat
-			if !h.Outage.Present() {
-				continue
-			}
-			system := grid.Columns[1+i].Heading
-			recovered := count(h.Recovered)
-			recovered.Value.Base = float64(h.Injections)
-			recovered.OfBase = true
-			t.add(row[0], Cell{Text: system, System: system}, text(h.Fault), value(h.Outage), value(h.Outage.Max()), recovered,
-				value(h.Good), text(strings.Join(h.Shorter, ", ")))
-		}
-	}
-	return t
 }
 
 // differsByFault reports whether the table of faults by systems has a significant difference.

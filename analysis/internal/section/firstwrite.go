@@ -33,16 +33,3 @@ func (t *Table) addFirstWrites(cells []Cell) {
 	}
 	t.define(firstWriteNote)
 }
-
-// addFirstWriteRow adds a row below a system's row of the failover table, unless all its cells are blank.
-func (t *Table) addFirstWriteRow(s *view.System, faults []view.Fault) (added bool) {
-	row := make([]Cell, len(t.Columns))
-	row[0] = text(s.Name + ", " + metric.FirstWrite.Metric().Label)
-	for i, f := range faults {
-		row[1+i] = firstWriteCell(s.Under(f))
-	}
-	if added = slices.ContainsFunc(row, hasValue); added {
-		t.add(row...)
-	}
-	return added
-}

@@ -177,14 +177,3 @@ func verdictCell(v analysis.Verdict) Cell {
 	}
 	return Cell{Text: "inconclusive", Severity: view.Warning}
 }
-
-// varies reports whether the trials differ on a matrix axis.
-func (r *Report) varies(axis ...string) bool {
-	var seen []string
-	for _, t := range r.Run.Trials {
-		if v := view.Setting(&t.Facts, axis...); v != "" {
-			seen = appendNew(seen, v)
-		}
-	}
-	return len(seen) > 1
-}

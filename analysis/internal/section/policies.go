@@ -8,6 +8,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/speed"
+	"nines/analysis/internal/sweep"
 	"nines/analysis/internal/view"
 	"nines/internal/base/faultexpr"
 	"nines/results"
@@ -20,7 +21,7 @@ func withoutPolicy(f *results.Facts) string { return analysis.LabelWithout(f, po
 
 // policies has a table for each system, if a matrix varies the load-balancing policy.
 func policies(r *Report) (tables []Table) {
-	if !r.varies(policyAxes...) || len(r.Run.RetrySweeps()) > 0 {
+	if !r.Run.Varies(policyAxes...) || sweep.Find(r.Run, sweep.Retries) != nil {
 		return nil
 	}
 	systems := view.Group(r.Run.Trials, withoutPolicy)

@@ -141,26 +141,3 @@ func afterHealing(r *Report) Table {
 	t.define("Attempts per request: from healing to the next fault or the end, including retries and hedges.")
 	return t
 }
-
-// retrySweeps shows how soon goodput came back, by retry policy, load and length of the fault.
-func retrySweeps(r *Report) (all []Table) {
-	for _, w := range r.Run.RetrySweeps() {
-		title := fmt.Sprintf("Time from healing until goodput recovered, by length of %s: %s", faultstages.Name(w.Fault), w.Name)
-		t := newTable(title, 2, nameColumn("policy"), nameColumn("load"))
-		t.Inline, t.Grouped = true, true
-		for _, length := range w.Lengths {
-			t.Columns = append(t.Columns, metricColumn(metric.RecoveryAfterHeal.Metric()).headed(millis(length)))
-		}
-		for _, policy := range w.Policies {
-			for _, rate := range w.Rates {
-				row := []Cell{text(w.Label(policy)), text(humanize.Digits(rate) + "/s")}
-				for _, length := range w.Lengths {
-					row = append(row, value(w.Recovery(policy, rate, length)))
-				}
-				t.add(row...)
-			}
-		}
-		all = append(all, t)
-	}
-	return all
-}

@@ -35,14 +35,9 @@ var sections = []struct {
 	{"search-rounds", Lead, everywhere, nil, tables(roundsOfSearch)},
 	{"controls", Lead, everywhere | Live, nil, tables(controls)},
 	{"commit-cost", Lead, everywhere | Live, nil, tables(commitCost)},
-	{"blocking", Lead, everywhere | Live, nil, tables(blocking)},
-	{"contention", Lead, everywhere | Live, nil, several(contention)},
-	{"conflicts", Lead, everywhere | Live, nil, several(conflicts)},
-	{"retries", Lead, everywhere | Live, nil, several(retrySweeps)},
 	{"policies", Lead, everywhere | Live, nil, several(policies)},
 	{"published", Lead, everywhere | Live, nil, tables(published)},
-	{"timeouts", Lead, everywhere | Live, nil, tables(timeouts)},
-	{"snapshots", Lead, everywhere | Live, nil, tables(snapshots)},
+	{"sweeps", Lead, everywhere | Live, nil, sweepParts},
 	{"redundancy", Lead, everywhere | Live, nil, several(replicaCounts)},
 	{"tolerance", Lead, everywhere | Live, nil, several(toleranceTables)},
 	{resultsSection, Lead, files | Live, measurement, several(func(r *Report) []Table {
@@ -50,7 +45,7 @@ var sections = []struct {
 	})},
 	{"fault-table", Lead, everywhere, measurement, tables(faultTable)},
 	{"rounds", Lead, everywhere, measurement, several(roundsOfRun)},
-	{"failover-table", Lead, files, measurement, tables(failoverTable, productVersions)},
+	{"products", Lead, files, measurement, tables(productVersions)},
 	{"overview", Lead, files | Live, measurement, overviewParts},
 	{"catch-up", Lead, everywhere | ShortMarkdown, measurement, catchUpParts},
 
@@ -61,7 +56,7 @@ var sections = []struct {
 	{"violations", Problems, Markdown, nil, several(violationTables)}, // the HTML page draws violations as diagrams instead
 
 	{"fault-table", Details, Page, measurement, tables(faultCells)},
-	{"failover-table", Details, files | ShortMarkdown, measurement, tables(failoverCells)},
+	{"fault-table", Details, Markdown | ShortMarkdown, measurement, tables(faultCellsOfMatrix)},
 	{"search-points", Details, files | ShortMarkdown, nil, tables(searchPoints)},
 	{"speed", Details, everywhere, measurement, tables(speedTable)},
 	{"regions", Details, everywhere, measurement, tables(latencyByRegion)},

@@ -7,6 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/sweep"
 	"nines/analysis/internal/view"
 	"nines/internal/measurement/machinekind"
 	"nines/internal/measurement/trialkind"
@@ -67,7 +68,7 @@ func (r *Report) summary() Summary {
 	s.Headline = append(s.Headline, timeoutAdvice(r)...)
 	var notes []Message
 	general := len(s.Tables) == 0
-	hasRowPerCell := len(r.Run.RetrySweeps()) > 0
+	hasRowPerCell := sweep.Find(r.Run, sweep.Retries) != nil
 	if general || r.Run.Purpose == view.Measurement && !hasRowPerCell {
 		s.Tables = append(s.Tables, r.results(true, general)...)
 		if !hasHolders(r.Run) { // the overview has every fault then
@@ -93,12 +94,11 @@ func (r *Report) summary() Summary {
 // answers returns the summary tables of a special-purpose run, such as a sweep of election timeouts or
 // of load-balancing policies.
 func (r *Report) answers() []Table {
-	all := nonEmpty(slices.Concat(commitCostAnswer(r), blockingAnswer(r), contention(r), conflicts(r), policyAnswer(r),
-		timeoutAnswer(r), snapshotAnswer(r), redundancyAnswer(r), toleranceAnswer(r))...)
+	all := slices.Concat(commitCostAnswer(r), policyAnswer(r), redundancyAnswer(r), toleranceAnswer(r))
 	for i := range all {
 		all[i].keepFirst(summarySystems)
 	}
-	return append(retrySweeps(r), all...) // each policy needs all its rows
+	return nonEmpty(append(sweepAnswers(r), all...)...)
 }
 
 // keepFirst truncates a table for the summary, and adds a note that rows were omitted.
@@ -134,8 +134,6 @@ func (r *Report) overview(short bool) []Table {
 	case len(unplanned) == 0:
 	case hasHolders(run): // no other table has the handovers, which matter even for a fault with little downtime
 		faults = faultOverview(run, systems, unplanned, short)
-	case short && len(run.Systems)*len(unplanned) > summaryFaultRows && run.Tabulated():
-		faults = failoverTable(r) // it is compact enough to show every fault
 	case short && len(run.Systems)*len(unplanned) > summaryFaultRows/2 && r.LeadsWithFaultTable() && !hasMessages(run):
 		// That table has every fault, but nothing about the deliveries of a broker.
 	case short && len(unplanned) > most:
@@ -145,7 +143,6 @@ func (r *Report) overview(short bool) []Table {
 		faults = faultOverview(run, systems, unplanned, short)
 	}
 	faults.detail = len(outages.Rows) > 0 && !slices.ContainsFunc(run.Trials, breaksDown) && !slices.Contains(faults.Notes, firstWriteNote)
-	faults.detail = faults.detail || !short && run.Tabulated() // the failover table has its downtimes
 	all := nonEmpty(outages, faults, maintenance, shardOverview(run, systems, short), failovers, messageOverview(run, systems), watcherOverview(run, systems),
 		costOverview(run, systems), utilizationOverview(systems), latency)
 	for i := range all {

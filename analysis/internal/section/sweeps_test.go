@@ -2,13 +2,14 @@ package section
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 	"testing/synctest"
 
 	"nines/analysis"
-	"nines/analysis/internal/view"
-	"nines/analysis/plot"
+	"nines/analysis/internal/metric"
+	"nines/analysis/internal/sweep"
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/bench/trial"
@@ -81,6 +82,12 @@ func afterCrash(t *testing.T, steps string) *Report {
 	return simulate(t, "systems: [raft]\nduration: 14s\nfaults: [{at: 1s, for: 3s, fault: crash(leader)}, "+steps+"]\n"+twoTimeouts)
 }
 
+// crashesAndElections counts the leader crashes and the unnecessary elections at one election timeout.
+func crashesAndElections(p sweep.Point) (crashes, unnecessary int) {
+	perHour := p.Values[1]
+	return p.Values[0].N, int(math.Round(perHour.Estimate * perHour.Base))
+}
+
 func TestElectionsGoByWhatTheFaultDid(t *testing.T) {
 	for fault, want := range map[string]struct{ crashes, unnecessary int }{
 		"crash(leader) + delay(follower, 1ms)":  {2, 0},
@@ -97,9 +104,9 @@ func TestElectionsGoByWhatTheFaultDid(t *testing.T) {
 		"isolate(leader) for 3s, crash(leader)": {2, 1},
 	} {
 		r := afterCrash(t, fmt.Sprintf("{at: 6s, for: 6s, fault: %q}", fault))
-		for _, p := range plot.TimeoutCurves(r.Summaries)[0].Points {
-			if len(p.Out) != want.crashes || p.Needless != want.unnecessary {
-				t.Errorf("%s: got %+v, want %+v", fault, p, want)
+		for _, p := range sweep.Find(r.Run, sweep.Timeouts).Series[0].Points {
+			if crashes, unnecessary := crashesAndElections(p); crashes != want.crashes || unnecessary != want.unnecessary {
+				t.Errorf("%s at %s: got %d and %d, want %+v", fault, p.Label, crashes, unnecessary, want)
 			}
 		}
 	}
@@ -109,49 +116,34 @@ func TestTimeoutIsAdvisedOnlyIfAShorterOneFailed(t *testing.T) {
 	messages := golden.Open(t)
 	for _, c := range []struct {
 		name, steps string
-		want        view.Stability
+		want        sweep.Stability
 	}{
-		{"no stall", "", view.NeverUnstable},
-		{"stall of a follower", "{at: 6s, for: 30ms, fault: isolate(follower)}", view.NeverUnstable},
-		{"short stall", "{at: 6s, for: 30ms, fault: isolate(leader)}", view.NeverUnstable},
-		{"stall between the timeouts", "{at: 6s, for: 400ms, fault: isolate(leader)}", view.StableFromPoint},
-		{"long stall", "{at: 6s, for: 4s, fault: isolate(leader)}", view.NeverStable},
-		{"long delay", `{at: 6s, for: 4s, fault: "delay(leader, 3s)"}`, view.NeverStable},
+		{"no stall", "", sweep.NeverUnstable},
+		{"stall of a follower", "{at: 6s, for: 30ms, fault: isolate(follower)}", sweep.NeverUnstable},
+		{"short stall", "{at: 6s, for: 30ms, fault: isolate(leader)}", sweep.NeverUnstable},
+		{"stall between the timeouts", "{at: 6s, for: 400ms, fault: isolate(leader)}", sweep.StableFromPoint},
+		{"long stall", "{at: 6s, for: 4s, fault: isolate(leader)}", sweep.NeverStable},
+		{"long delay", `{at: 6s, for: 4s, fault: "delay(leader, 3s)"}`, sweep.NeverStable},
 	} {
 		r := afterCrash(t, c.steps)
-		if got, _ := r.Run.TimeoutSweeps()[0].Stability(); got != c.want {
+		if got, _ := sweep.Find(r.Run, sweep.Timeouts).Series[0].Stability(); got != c.want {
 			t.Errorf("%s: got result %d, want %d", c.name, got, c.want)
 		}
 		messages.Check(t, c.name, timeoutAdvice(r)[0].Text)
-		chart, _ := plot.Timeouts(r.Summaries)
-		if strings.Contains(chart.Alt, "stable") != (c.want == view.StableFromPoint) {
-			t.Errorf("%s: the chart says %s", c.name, chart.Alt)
-		}
 	}
 }
 
-func TestCoordinatorIsCalledDownOnlyIfItStopped(t *testing.T) {
-	for fault, down := range map[string]bool{
-		"at(voted, kill(coordinator))":   true,
-		"delay(n2, 5ms) + host-down(n1)": true,
-		"delay(n1, 5ms)":                 false,
-		"isolate(n1)":                    false,
-	} {
+func TestTimeInDoubtIsThatOfTheVariedStep(t *testing.T) {
+	for _, fault := range []string{"at(voted, kill(coordinator))", "delay(n2, 5ms) + host-down(n1)", "delay(n1, 5ms)", "isolate(n1)"} {
 		r := simulate(t, fmt.Sprintf(`systems: [2pc]
 duration: 10s
 workload: {name: bank}
 matrix: {"faults[0].for": [1s, 2s]}
 faults: [{at: 1s, for: 1s, fault: %q}, {at: 6s, for: 1s, fault: isolate(n2)}]
 `, fault))
-		chart, _ := plot.Doubt(r.Summaries)
-		for _, title := range []string{blocking(r).Title, blockingAnswer(r)[1].Title, chart.Title} {
-			if strings.Contains(title, "down") != down {
-				t.Errorf("%s: the title is %q", fault, title)
-			}
-		}
-		for _, p := range plot.DoubtCurves(r.Summaries)[0].Points {
-			if len(p.Longest) != 1 || len(p.Locks) != 1 {
-				t.Errorf("%s: got %+v, want only the step whose length varies", fault, p)
+		for _, p := range sweep.Find(r.Run, sweep.InDoubt).Series[0].Points {
+			if n := p.Values[0].N; n != 1 {
+				t.Errorf("%s for %s: %d injections, want only that of the step whose length varies", fault, p.Label, n)
 			}
 		}
 	}
@@ -165,14 +157,34 @@ func TestOnlyStoppedNodesRestart(t *testing.T) {
 }
 
 func TestTimeoutsCountOnlyCrashesOfTheLeader(t *testing.T) {
-	all := afterCrash(t, "{at: 6s, for: 3s, fault: isolate(leader)}, {at: 11s, for: 1s, fault: crash(follower)}").Summaries
-	curves := plot.TimeoutCurves(all)
-	if len(curves) != 1 {
-		t.Fatalf("got %d curves, want 1", len(curves))
+	r := afterCrash(t, "{at: 6s, for: 3s, fault: isolate(leader)}, {at: 11s, for: 1s, fault: crash(follower)}")
+	series := sweep.Find(r.Run, sweep.Timeouts).Series
+	if len(series) != 1 {
+		t.Fatalf("got %d series, want 1", len(series))
 	}
-	for _, p := range curves[0].Points {
-		if len(p.Out) != 1 || p.Needless != 1 {
-			t.Errorf("got %+v, want one leader crash and one unnecessary election", p)
+	for _, p := range series[0].Points {
+		if crashes, unnecessary := crashesAndElections(p); crashes != 1 || unnecessary != 1 {
+			t.Errorf("at %s: %d leader crashes and %d unnecessary elections, want one of each", p.Label, crashes, unnecessary)
 		}
+	}
+}
+
+func TestCellsAtOnePositionStayApart(t *testing.T) {
+	r := simulate(t, `systems: [raft]
+duration: 6s
+faults: [{at: 1s, for: 3s, fault: crash(leader)}]
+matrix: {timing: [{heartbeat: 10ms, election: 300ms}, {heartbeat: 60ms, election: 300ms}]}
+`)
+	if columns := sweepAnswers(r)[0].Columns; len(columns) != 3 {
+		t.Errorf("got the columns %+v, want the system and one for each heartbeat", columns)
+	}
+}
+
+// With local reads, a leader crash causes no full outage.
+func TestTimeoutsShowWriteDowntimeIfReadsGoOn(t *testing.T) {
+	r := simulate(t, "systems: [{system: raft, reads: local}]\nduration: 6s\nfaults: [{at: 1s, for: 3s, fault: crash(leader)}]\n"+twoTimeouts)
+	w := sweep.Find(r.Run, sweep.Timeouts)
+	if id, v := w.Measures[0].ID, w.Series[0].Points[1].Values[0]; id != metric.WriteDowntime || v.Estimate < 500 {
+		t.Errorf("got %s of %v ms, want a write downtime of about one election timeout", id, v.Estimate)
 	}
 }

@@ -25,7 +25,7 @@ func toleranceTables(r *Report) []Table {
 		view.NotJudged + ": not evaluated. !: differs from the guarantee. Two entries mean that the leader survived / that it was killed.")
 	killed.note("Tolerated failures: how many nodes, whichever they are, may fail with every key still readable and writable, according to the protocol.")
 	for _, m := range maps {
-		if t := m.Cells[0].Facts().Tolerance; t != nil {
+		if t := m.Facts().Tolerance; t != nil {
 			killed.note(m.Name + ": " + t.Formula + " (" + t.Source + ").")
 		}
 	}

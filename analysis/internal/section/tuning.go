@@ -7,53 +7,25 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/analysis/internal/number"
+	"nines/analysis/internal/sweep"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 	"nines/results"
 )
 
-// timeouts shows the trade-off of the election timeout, if a matrix varies it.
-func timeouts(r *Report) Table {
-	downtime := metricColumn(metric.Downtime.Metric())
-	term := Term{ID: "unnecessary-election", Name: "Unnecessary election", Definition: unnecessaryElections}
-	t := newTable("Election timeouts", 2, nameColumn("system"), nameColumn("election timeout"), nameColumn("heartbeat"), numberColumn("leader crashes"),
-		downtime.headed("median downtime"), downtime.headed("max downtime"), numberColumn("unnecessary elections per hour").defined(term))
-	for _, w := range r.Run.TimeoutSweeps() {
-		for _, p := range w.Points {
-			t.add(text(w.Name), text(timeoutOf(p)), text(humanize.Span(p.Heartbeat)),
-				count(p.Downtime.N), value(p.Downtime), value(p.Downtime.Max()), value(p.Elections))
-		}
-	}
-	t.define(unnecessaryElections)
-	for _, s := range r.Run.Cells {
-		if f := s.Facts(); view.Setting(f, "timing") != "" {
-			t.define(fmt.Sprintf("In the other tables, %s has an election timeout of %s.", s.Name, humanize.Range(f.Election, f.ElectionMax)))
-		}
-	}
-	return t
-}
-
-const unnecessaryElections = "An election is unnecessary if the leader and a quorum were running, and no transfer was requested. If none was seen, the rate is a 95% upper bound."
-
-func timeoutAnswer(r *Report) []Table {
-	t := timeouts(r)
-	elections := t.pivot("Unnecessary elections per hour, by election timeout", 0, 6)
-	elections.note(unnecessaryElections)
-	return []Table{t.pivot("Median downtime after a leader crash, by election timeout", 0, 4), elections}
-}
-
-func timeoutOf(p view.TimeoutPoint) string { return humanize.Range(p.Election, p.ElectionMax) }
-
 // timeoutAdvice names the shortest stable election timeout of each system, or says why the run shows none. Systems
 // with the same result share a message.
 func timeoutAdvice(r *Report) (all []Message) {
+	w := sweep.Find(r.Run, sweep.Timeouts)
+	if w == nil {
+		return nil
+	}
 	names := map[string][]string{} // by text
-	for _, w := range r.Run.TimeoutSweeps() {
-		m := stabilityOf(w)
+	for _, s := range w.Series {
+		m := stabilityOf(s)
 		if m.Text != "" {
 			all = appendNew(all, m)
-			names[m.Text] = append(names[m.Text], w.Name)
+			names[m.Text] = append(names[m.Text], s.Label())
 		}
 	}
 	for i, m := range all {
@@ -62,56 +34,28 @@ func timeoutAdvice(r *Report) (all []Message) {
 	return all
 }
 
-func stabilityOf(w view.TimeoutSweep) Message {
-	shortest := w.Points[0]
-	longest := w.Points[len(w.Points)-1]
+func stabilityOf(s sweep.Series) Message {
+	shortest := s.Points[0]
+	longest := s.Points[len(s.Points)-1]
 	m := Message{Severity: view.Info}
-	switch stability, at := w.Stability(); {
-	case stability == view.StableFromPoint:
-		m.Text = "on this network, " + timeoutOf(w.Points[at]) + " is the shortest election timeout tested that caused no unnecessary election."
-	case stability == view.NeverUnstable && shortest.Stall > 0:
+	switch stability, at := s.Stability(); {
+	case stability == sweep.StableFromPoint:
+		m.Text = "on this network, " + s.Points[at].Label + " is the shortest election timeout tested that caused no unnecessary election."
+	case stability == sweep.NeverUnstable && shortest.Cell.LongestLeaderStall() > 0:
 		m.Text = fmt.Sprintf("stalls of up to %s caused no unnecessary election, even at a timeout of %s. To find the limit, try shorter timeouts.",
-			millis(shortest.Stall), timeoutOf(shortest))
-	case stability == view.NeverUnstable:
+			millis(shortest.Cell.LongestLeaderStall()), shortest.Label)
+	case stability == sweep.NeverUnstable:
 		m.Text = "this run does not show which election timeout is too short, because nothing in it caused an unnecessary election. " +
 			"Add your network's stalls as faults (for an example: nines run timeouts), or try shorter timeouts."
-	case stability == view.NeverStable && number.Duration(longest.Stall) > longest.Election:
+	case stability == sweep.NeverStable && float64(longest.Cell.LongestLeaderStall()) > longest.X:
 		m.Severity = view.Warning
 		m.Text = fmt.Sprintf("the leader was isolated for up to %s, which is longer than every election timeout tested, and was replaced. "+
-			"If it should survive such stalls, try longer timeouts.", millis(longest.Stall))
-	case stability == view.NeverStable:
+			"If it should survive such stalls, try longer timeouts.", millis(longest.Cell.LongestLeaderStall()))
+	case stability == sweep.NeverStable:
 		m.Severity = view.Warning
 		m.Text = "on this network, even the longest election timeout tested caused unnecessary elections."
 	}
 	return m
-}
-
-const snapshotAxis = "snapshot_every"
-
-// snapshots shows what snapshots cost in throughput and save on a restart, if a matrix varies the
-// number of log entries between them.
-func snapshots(r *Report) Table {
-	if !r.varies(snapshotAxis) {
-		return Table{}
-	}
-	shown := metrics(metric.Throughput, metric.LatencyP99, metric.SyncsPerOp)
-	t := newTable("Snapshot interval", 2, nameColumn("system"), nameColumn("entries between snapshots"))
-	t.addColumns(EstimateOnly, shown)
-	t.Columns = append(t.Columns, numberColumn("restarts"), numberColumn("median restart time"), numberColumn("max restart time"))
-	for _, system := range view.Group(r.Run.Trials, func(f *results.Facts) string { return analysis.LabelWithout(f, snapshotAxis) }) {
-		for _, s := range view.Group(system.Trials, func(f *results.Facts) string { return view.Setting(f, snapshotAxis) }) {
-			t.addValues(s, shown, text(system.Name), text(s.Name))
-			restart, last := s.RestartTime(), len(t.Rows)-1
-			t.Rows[last] = append(t.Rows[last], count(restart.N), value(restart), value(restart.Max()))
-		}
-	}
-	t.note("Throughput and latency cover whole trials. The restart time runs from starting a node until it answers a probe; by then it has read its snapshot and log, but may not have caught up.")
-	return t
-}
-
-func snapshotAnswer(r *Report) []Table {
-	t := snapshots(r)
-	return []Table{t.pivot("Throughput, by log entries between snapshots", 0, 2), t.pivot("Median restart time, by log entries between snapshots", 0, 6)}
 }
 
 // replicaCounts shows what replicas cost and what they survive. It is shown if a matrix varies the
@@ -124,7 +68,7 @@ func replicaCounts(r *Report) []Table {
 			rate = load(&t.Facts)
 		}
 	}
-	if len(loads) != 2 || rate == "" || !r.Run.Any(func(f *results.Facts) bool { return f.Rate <= 0 }) || !r.varies("nodes") || len(r.Run.Faults) == 0 {
+	if len(loads) != 2 || rate == "" || !r.Run.Any(func(f *results.Facts) bool { return f.Rate <= 0 }) || !r.Run.Varies("nodes") || len(r.Run.Faults) == 0 {
 		return nil
 	}
 	family := func(f *results.Facts) string {

@@ -53,24 +53,15 @@ func (r *Report) PageSummary(show func(view.Value) string) Summary {
 // mainResult states the value that the run was made to measure. It returns "" if only a table can.
 func (r *Report) mainResult(show func(view.Value) string) string {
 	run := r.Run
-	contention, conflicts := run.ContentionSweeps(), run.ConflictSweeps()
 	violated := func(t *analysis.Summary) bool { return t.Verdict == analysis.VerdictIllegal }
 	switch {
 	case slices.ContainsFunc(r.All.Trials, violated): // that is the result, and performance must not be compared
 		return ""
 	case r.Search != nil:
 		return kneeResult(r.Search, show)
-	case len(contention) > 0:
-		cells := contention[0].Cells
-		subject := contention[0].Title(fmt.Sprintf("With %d accounts", cells[0].Facts().Bank.Accounts)) + ", the rate of commits"
-		return valuesBeside(cells[0], cells, metric.Commits.Metric()).state(subject, show)
-	case len(conflicts) > 0:
-		cells := conflicts[0].Cells
-		last := cells[len(cells)-1]
-		subject := conflicts[0].Title("With "+humanize.Digits(100*last.Facts().Conflicts)+"% conflicts") + ", the median latency"
-		median := view.RegionLatencyOf(view.AllClients, run.HasBaseline()).P50
-		return valuesBeside(last, cells, median).state(subject, show)
-	case run.Untimed() || len(r.answers()) > 0 || len(findings(run)) > 0:
+	case len(r.answers()) > 0:
+		return sweepResult(run, show)
+	case run.Untimed() || len(findings(run)) > 0:
 		return ""
 	case r.NeedsHeatMap():
 		return costliestRow(run, show)
@@ -184,16 +175,6 @@ type namedValues []namedValue
 func valuesOf(systems []*view.System, m metric.Metric) (all namedValues) {
 	for _, s := range systems {
 		all = append(all, namedValue{s.Name, s.Value(m)})
-	}
-	return all
-}
-
-// valuesBeside returns a metric of the cells that have the same matrix settings as one of them.
-func valuesBeside(one *view.System, cells []*view.System, m metric.Metric) (all namedValues) {
-	for _, s := range cells {
-		if slices.Equal(s.Variant(), one.Variant()) {
-			all = append(all, namedValue{s.Base(), s.Value(m)})
-		}
 	}
 	return all
 }

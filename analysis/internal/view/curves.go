@@ -4,21 +4,10 @@ import (
 	"math"
 
 	"nines/analysis"
-	"nines/analysis/internal/metric"
 )
 
 // A Point is one point of a curve.
 type Point struct{ X, Y float64 }
-
-// LatencyOrFailed returns a percentile of the successful requests, or +Inf if more requests failed than lie above it.
-func (s *System) LatencyOrFailed(id metric.ID) (float64, Status) {
-	m := id.Metric()
-	if failed := s.Value(m.Omits.Metric()); failed.Estimate > m.Tail {
-		return math.Inf(1), failed.Validity.Status
-	}
-	v := s.Value(m)
-	return v.Estimate, v.Validity.Status
-}
 
 // PercentileCurve converts quantiles to points. The maximum, q = 1, is placed at 1/(1-q) = N, because N
 // samples say nothing about rarer events. Latencies are raised to floor, because the axes are logarithmic.

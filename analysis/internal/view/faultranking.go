@@ -75,7 +75,7 @@ func (t *FaultTable) compared(row int) (columns []int) {
 	for i, c := range t.Rows[row].Cells {
 		if c.Outage.Present() && c.Status() == Valid && !(c.Lost.Estimate > 0) && !c.NoLeader {
 			columns = append(columns, i)
-			field = append(field, Winner{System: NewSystem("", c.trials), Metric: t.Metric, Fault: t.Rows[row].Fault})
+			field = append(field, Winner{System: NewSystem("", c.Trials), Metric: t.Metric, Fault: t.Rows[row].Fault})
 		}
 	}
 	if leadersDiffer(field) {

@@ -77,8 +77,8 @@ type FaultCell struct {
 
 	// Trial has the violation, or else the median injection. It is nil if the fault was not injected.
 	Trial *analysis.Summary
-
-	trials []*analysis.Summary
+	// Trials are all that had the fault.
+	Trials []*analysis.Summary
 }
 
 // NewFaultTable builds the table. Rows are ordered by setup, and then as the trials have them.
@@ -236,8 +236,8 @@ func newFaultCell(s *System, f Fault, outage metric.Metric) FaultCell {
 		c.Degraded = up > 0.5 && c.Good.Estimate < up/2
 	}
 	for _, e := range in.Episodes {
-		if !slices.Contains(c.trials, e.Trial) {
-			c.trials = append(c.trials, e.Trial)
+		if !slices.Contains(c.Trials, e.Trial) {
+			c.Trials = append(c.Trials, e.Trial)
 		}
 		if StatusOf(e.Trial) == Violated && !c.Violated {
 			c.Violated = true

@@ -34,10 +34,34 @@ func (r *Run) StoppedNodes() bool {
 	return false
 }
 
-// RestartTime is the time from starting a stopped node until it responds to a probe. Each restart is a sample.
-func (s *System) RestartTime() Value {
+// LongestLeaderStall is the longest time for which a running leader was isolated.
+func (s *System) LongestLeaderStall() (longest analysis.MS) {
+	trials, _ := s.Behind(metric.UnnecessaryElections.Metric())
+	for _, t := range trials {
+		for _, node := range t.Roles {
+			for _, cut := range node.Cut {
+				runningLeader := hadRole(node, analysis.RoleLeads, cut.From, cut.From) && !hadRole(node, analysis.RoleDown, cut.From, cut.To)
+				if runningLeader && !cut.Partly {
+					longest = max(longest, cut.To-cut.From)
+				}
+			}
+		}
+	}
+	return longest
+}
+
+// RestartMetric describes [System.RestartTime]. The catalogue cannot have it, because its samples are neither trials nor
+// injections.
+func RestartMetric() metric.Metric {
 	m := metric.FaultyNodeDowntime.Metric()
-	m.Missing = metric.NotObserved
+	m.ID, m.Label, m.Missing = "restart_time_ms", "restart time", metric.NotObserved
+	m.Definition = "time from starting a stopped node until it responded to a probe"
+	return m
+}
+
+// RestartTime is the median over all restarts of a node.
+func (s *System) RestartTime() Value {
+	m := RestartMetric()
 	var all []Observation
 	for _, e := range s.episodes() {
 		for _, n := range e.ByNode {

@@ -1,15 +1,12 @@
 package view
 
 import (
-	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
-	"nines/results"
 )
 
 // Retried reports whether some request of a trial had more than one attempt.
@@ -106,65 +103,4 @@ func overloadedAtEnd(t *analysis.Summary, e *analysis.Episode) (after analysis.M
 	after = e.HealBack - (last.HealFrom - e.HealFrom)
 	notRecovered := e.Censored && after > 0
 	return after, notRecovered && downtime.AddsLoad(AttemptsPerRequest(t, last.HealFrom, last.HealFrom+after))
-}
-
-// A RetrySweep has the trials of one system whose clients time out, at several loads or lengths of one fault.
-type RetrySweep struct {
-	Sweep
-	Fault    string
-	Policies []string      // in the order of the run
-	Rates    []float64     // ascending
-	Lengths  []analysis.MS // ascending
-}
-
-// RetrySweeps returns nil unless attempts have a timeout, and a matrix varies the rate or the length of the only fault.
-func (r *Run) RetrySweeps() (all []RetrySweep) {
-	if !r.Any(func(f *results.Facts) bool { return f.AttemptTimeout > 0 }) {
-		return nil
-	}
-	hasOneFault := func(s *System) bool { return len(faultsOf(s.Trials)) == 1 && s.Facts().Rate > 0 }
-	for _, w := range r.sweeps(hasOneFault, "policy", "rate", "for") {
-		sweep := RetrySweep{Sweep: w}
-		for _, s := range w.Cells {
-			fault := faultsOf(s.Trials)[0]
-			sweep.Fault = fault.Spec
-			sweep.Rates = append(sweep.Rates, s.Facts().Rate)
-			sweep.Lengths = append(sweep.Lengths, fault.For)
-			if policy := s.Facts().Policy; !slices.Contains(sweep.Policies, policy) {
-				sweep.Policies = append(sweep.Policies, policy)
-			}
-		}
-		sweep.Rates, sweep.Lengths = distinct(sweep.Rates), distinct(sweep.Lengths)
-		if len(sweep.Rates) > 1 || len(sweep.Lengths) > 1 {
-			all = append(all, sweep)
-		}
-	}
-	return all
-}
-
-func distinct[T cmp.Ordered](all []T) []T {
-	slices.Sort(all)
-	return slices.Compact(all)
-}
-
-// Recovery returns how long after healing the goodput of one cell was back.
-func (w RetrySweep) Recovery(policy string, rate float64, length analysis.MS) Value {
-	for _, s := range w.Cells {
-		in := s.Under(Fault{w.Fault, length})
-		if f := s.Facts(); f.Policy == policy && f.Rate == rate && in.Scheduled() {
-			return in.Value(metric.RecoveryAfterHeal.Metric())
-		}
-	}
-	return Absent(metric.NotInjected)
-}
-
-// Label names a policy by the words that not all policies of the sweep have.
-func (w RetrySweep) Label(policy string) string {
-	words := func(policy string) []string {
-		return strings.FieldsFunc(policy, func(r rune) bool { return strings.ContainsRune(" +(),", r) })
-	}
-	isCommon := func(word string) bool {
-		return !slices.ContainsFunc(w.Policies, func(other string) bool { return !slices.Contains(words(other), word) })
-	}
-	return cmp.Or(strings.Join(slices.DeleteFunc(words(policy), isCommon), " "), policy)
 }

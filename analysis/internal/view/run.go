@@ -123,18 +123,29 @@ func (r *Run) DowntimeMetric() metric.ID {
 	return metric.WriteDowntime
 }
 
-// Tabulated reports whether the run suits a failover table: it has several systems and a few faults,
-// each fault has its own trials, and some fault was injected often enough for a confidence interval.
-func (r *Run) Tabulated() bool {
-	const mostFaults = 6 // each fault is a column of the table
-	if r.Purpose != Measurement || len(r.Systems) < 2 || len(r.Faults) < 2 || len(r.Faults) > mostFaults || len(r.Comparable()) > 1 || len(r.Cells) == len(r.Systems) {
-		return false
+// Varies reports whether the trials differ on a matrix axis, which may have several names.
+func (r *Run) Varies(axis ...string) bool {
+	seen := map[string]bool{}
+	for _, t := range r.Trials {
+		if v := Setting(&t.Facts, axis...); v != "" {
+			seen[v] = true
+		}
 	}
-	downtime := r.DowntimeMetric().Metric()
-	return slices.ContainsFunc(r.Systems, func(s *System) bool {
-		return slices.ContainsFunc(r.Faults, func(f Fault) bool { return s.Under(f).Value(downtime).HasInterval() })
-	})
+	return len(seen) > 1
 }
+
+// Setting returns a trial's value on the first of some matrix axes that it has, or "".
+func Setting(f *results.Facts, axes ...string) string {
+	for _, v := range f.Variant {
+		if slices.Contains(axes, v.Name) {
+			return v.Value
+		}
+	}
+	return ""
+}
+
+// Faults lists the faults of the system's trials, in schedule order.
+func (s *System) Faults() []Fault { return faultsOf(s.Trials) }
 
 func faultsOf(trials []*analysis.Summary) (faults []Fault) {
 	var all []*analysis.Episode

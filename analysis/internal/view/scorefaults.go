@@ -102,7 +102,7 @@ func (s *Score) FaultCells() (cells []FaultCell) {
 // Outages returns the values of those of its cells whose fault was injected.
 func (s *Score) Outages() (all []Value) {
 	for _, c := range s.FaultCells() {
-		if c.Unsupported == "" && len(c.trials) > 0 {
+		if c.Unsupported == "" && len(c.Trials) > 0 {
 			all = append(all, c.Outage)
 		}
 	}

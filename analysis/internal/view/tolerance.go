@@ -8,15 +8,16 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/tolerance"
+	"nines/results"
 )
 
 // A ToleranceSweep shows the availability of one system at several cluster sizes, for each number of
 // killed nodes and each two-way network partition.
 type ToleranceSweep struct {
-	Sweep
-	Status Status
-	Used   []*System // the cells, with only the trials behind their rows
-	Rows   []ToleranceRow
+	*System // the trials of all sizes, under a name that omits the size
+	Status  Status
+	Used    []*System // the cells, with only the trials behind their rows
+	Rows    []ToleranceRow
 }
 
 // A ToleranceRow holds the results for one cluster size.
@@ -55,10 +56,15 @@ const (
 // ToleranceSweeps returns a sweep for each system that has fault tolerance results, in order of first
 // appearance.
 func (r *Run) ToleranceSweeps() (maps []ToleranceSweep) {
-	explored := func(s *System) bool { return len(s.Trials[0].Tolerance) > 0 }
-	for _, w := range r.sweeps(explored, "nodes") {
-		m := ToleranceSweep{Sweep: w}
-		for _, s := range w.Cells {
+	var explored []*analysis.Summary
+	for _, s := range r.Cells {
+		if len(s.Trials[0].Tolerance) > 0 {
+			explored = append(explored, s.Trials...)
+		}
+	}
+	for _, system := range Group(explored, func(f *results.Facts) string { return analysis.LabelWithout(f, "nodes") }) {
+		m := ToleranceSweep{System: system}
+		for _, s := range Group(system.Trials, func(f *results.Facts) string { return f.System }) {
 			trials, status := s.Behind(metric.TotalSLOOutage.Metric()) // a map also counts the probes within the SLO
 			m.Status = max(m.Status, status)
 			m.Used = append(m.Used, NewSystem(s.Name, trials))

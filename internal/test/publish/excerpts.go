@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -23,8 +24,8 @@ func excerpts() []excerpt {
 			titled("What to choose among consensus protocols"), titled("Outages and latency of writes"), capacityAndCost("write"),
 			titled("What to choose among commit protocols"), titled("Outages and latency of transactions"), capacityAndCost("transaction"),
 		}},
-		{"docs/failover-table.md", failoverPart, tables{failover, redundancy, anomalies}},
-		{"docs/failover-table.md", degradedPart, tables{downtimes}},
+		{"docs/failover-table.md", failoverPart, tables{downtimes, redundancy, anomalies}},
+		{"docs/failover-table.md", degradedPart, tables{downtimes, goodRequests}},
 		{"docs/failover-table.md", "power-loss", tables{powerLoss}},
 		{"docs/guides/choose-a-lease.md", "leases", tables{leases}},
 		{"docs/performance.md", "peers", tables{peers}},
@@ -48,24 +49,29 @@ func capacityAndCost(operation string) func(*report) table {
 	}
 }
 
-// failover omits the good requests, which cannot be compared between products because the length of a fault depends on
-// the failover.
-func failover(r *report) table {
-	t := downtimes(r)
-	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return strings.HasSuffix(cells["system"], ", good requests") })
+// byFault shows one column of the table of faults, with a row for each system and a column for each fault.
+func byFault(r *report, name string) table {
+	all := r.table("Faults", "system", "fault", name)
+	t := table{columns: []column{{heading: "system"}}, notes: all.notes}
+	for _, cells := range all.rows {
+		t.set(cells["system"], cells["fault"], withoutIdleInterval(rangePattern.ReplaceAllString(cells[name], "")))
+	}
 	return t
 }
 
-// downtimes has the write downtime of each system, and the good requests, which show a system that is up but slow. It
-// omits the guarantees, which another page has.
+// downtimes has the write downtime, the lost writes and the version of each system.
 func downtimes(r *report) table {
-	t := r.table("Median write downtime by system and fault")
-	t.columns = slices.DeleteFunc(t.columns, func(c column) bool { return c.heading == "writes survive" })
-	t.rows = slices.DeleteFunc(t.rows, func(cells row) bool { return strings.HasSuffix(cells["system"], ", first write after") })
-	for _, cells := range t.rows {
-		for name, cell := range cells {
-			cells[name] = withoutIdleInterval(rangePattern.ReplaceAllString(cell, ""))
+	t := byFault(r, "write downtime")
+	losses := map[string][]string{}
+	for _, cells := range r.table("Faults", "lost writes").rows {
+		if lost, _, counted := strings.Cut(cells["lost writes"], " of "); counted && lost != "0" {
+			losses[cells["system"]] = append(losses[cells["system"]], lost+" under "+cells["fault"])
 		}
+	}
+	t.columns = append(t.columns, column{heading: "lost writes"}, column{heading: "version"})
+	for _, cells := range t.rows {
+		cells["lost writes"] = cmp.Or(strings.Join(losses[cells["system"]], ", "), "0")
+		cells["version"], _ = r.cell(cells["system"], "version")
 	}
 	for i, note := range t.notes {
 		// The report states the worst accuracy of any trial, which can exceed most values of the table.
@@ -73,6 +79,13 @@ func downtimes(r *report) table {
 			t.notes[i] = "Outage times have an error that grows with the number of outages. In the worst trial it is " + worst
 		}
 	}
+	return t
+}
+
+// goodRequests shows a system that is up but slow. It suits only faults of a fixed length.
+func goodRequests(r *report) table {
+	t := byFault(r, "good requests")
+	t.notes = slices.DeleteFunc(t.notes, func(note string) bool { return strings.HasPrefix(note, "Outage times") })
 	return t
 }
 
@@ -108,7 +121,7 @@ func redundancy(r *report) table {
 	return t
 }
 
-// anomalies has those of an isolated leader, which can go on serving. The lost writes are in the failover table.
+// anomalies has those of an isolated leader, which can go on serving. [downtimes] has the lost writes.
 func anomalies(r *report) table {
 	const fault = "isolate(leader)"
 	t := r.table("Worst case, lost writes and anomalies", "system", "other anomalies")

@@ -93,7 +93,7 @@ func parts() []part {
 			name:    failoverPart,
 			args:    []string{"failover-table", "--jobs", "auto"},
 			servers: append([]string{"namespaces"}, products...),
-			files:   []string{"tables.md", "manifest.json", "summary.csv", "charts/failover-table.svg"},
+			files:   []string{"tables.md", "manifest.json", "summary.csv"},
 		},
 		{
 			name:    degradedPart,

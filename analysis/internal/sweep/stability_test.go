@@ -1,4 +1,4 @@
-package view
+package sweep
 
 import (
 	"math"
@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
 )
 
 func TestStability(t *testing.T) {
@@ -22,9 +23,9 @@ func TestStability(t *testing.T) {
 		"the timeout never varied": {[]time.Duration{1, 1}, []float64{5, 0}, StabilityUnknown, -1},
 		"no leader was seen":       {[]time.Duration{1, 2}, []float64{5, math.NaN()}, StabilityUnknown, -1},
 	} {
-		var w TimeoutSweep
+		var w Series
 		for i, timeout := range c.timeouts {
-			w.Points = append(w.Points, TimeoutPoint{Election: timeout, Elections: Exact(metric.Plain, c.elections[i])})
+			w.Points = append(w.Points, Point{X: float64(timeout), Values: []view.Value{unnecessaryElections: view.Exact(metric.Plain, c.elections[i])}})
 		}
 		if got, at := w.Stability(); got != c.want || at != c.at {
 			t.Errorf("%s: got %d at %d, want %d at %d", name, got, at, c.want, c.at)

@@ -10,7 +10,6 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/analysis/plot"
-	"nines/analysis/plot/plottest"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -22,45 +21,18 @@ func chartNames(all []analysis.Summary) (names []string) {
 	return names
 }
 
-func TestFailoverTable(t *testing.T) {
-	sixFaults := func(all []analysis.Summary) []analysis.Summary {
-		return slices.DeleteFunc(slices.Clone(all), func(s analysis.Summary) bool { return s.Episodes[0].For != 3000 })
+func TestFaultTableNamesVersionsAndWorstCases(t *testing.T) {
+	all := slices.DeleteFunc(slices.Clone(runs["cells"]()), func(s analysis.Summary) bool { return s.Episodes[0].For != 3000 })
+	if tablesIn(all, "products") != nil {
+		t.Error("there is a table of versions, but no system has one")
 	}
-	all := sixFaults(runs["cells"]())
 	for i := range all {
 		if f := &all[i].Facts; plot.BaseName(&all[i]) == "paxos" {
 			f.Settings, f.NonDefault = map[string]string{"version": "v1.2.3", "reads": "local"}, []string{"reads", "config"}
 		}
 	}
-	got := text(tablesIn(all, "failover-table")...)
-	mustSay(t, got, "paxos 1.2.3 |", "reads=local, config;")
-	golden.Open(t).Check(t, "six faults", got)
-	if !slices.Contains(chartNames(all), "failover-table") {
-		t.Error("there is no chart")
-	}
-	if few := sixFaults(plottest.Cells([]string{"a", "b"}, 1, 2)); tablesIn(few, "failover-table") != nil || slices.Contains(chartNames(few), "failover-table") {
-		t.Error("two injections per cell make a failover table")
-	}
-}
-
-func TestFailoverTableStatesDurability(t *testing.T) {
-	all := slices.DeleteFunc(slices.Clone(runs["cells"]()), func(s analysis.Summary) bool { return s.Episodes[0].For != 3000 })
-	for i := range all {
-		g := &all[i].Facts.Guarantees
-		*g = g.WithDurability(results.DurableOnCrash, false)
-		if plot.BaseName(&all[i]) == "paxos" {
-			*g = g.WithDurability(results.DurableOnPowerLoss, true)
-		}
-	}
-	for _, row := range tablesIn(all, "failover-table")[0].Rows {
-		want := "crash"
-		if row[0].System == "paxos" {
-			want = "power loss, not a failover"
-		}
-		if got := row[len(row)-1].Text; got != want && row[0].System != "" {
-			t.Errorf("%s: writes survive %q, want %q", row[0].Text, got, want)
-		}
-	}
+	mustSay(t, text(tablesIn(all, "products")...), "1.2.3 |", "reads=local, config;")
+	golden.Open(t).Check(t, "six faults", text(tablesIn(all, "fault-table")...))
 }
 
 func TestSharedLatencyIsNotShown(t *testing.T) {
