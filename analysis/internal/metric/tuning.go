@@ -19,7 +19,7 @@ func tuning() []Metric {
 			Group:      flaws.OutageCount, // each election is a short outage, so the same flaws affect both counts
 			Definition: "leader changes per hour that replaced a running leader which had a running quorum, and that no fault asked for",
 			Trial: func(s *analysis.Summary) Sample {
-				hours := s.Facts.Duration.Hours()
+				hours := s.Period().Hours()
 				if s.Changes == nil || hours <= 0 {
 					return None()
 				}

@@ -26,7 +26,8 @@ func faultCells(r *Report) Table {
 		metricColumn(metric.FaultSuccessRatio.Metric()), metricColumn(metric.LostWrites.Metric()),
 		proseColumn("other anomalies"), proseColumn("significantly worse than"))
 	t.Inline = true
-	for _, row := range grid.Rows {
+	for at, row := range grid.Rows {
+		fault := FaultName(r.Run.FaultTable().Rows[at].Fault)
 		for i, c := range row[1:] {
 			h := c.Heat
 			if len(h.Trials) == 0 {
@@ -36,7 +37,7 @@ func faultCells(r *Report) Table {
 			recovered := count(h.Recovered)
 			recovered.Value.Base = float64(h.Injections)
 			recovered.OfBase = true
-			t.add(row[0], Cell{Text: system, System: system}, text(h.Fault), value(h.Outage), value(h.Outage.Max()), recovered,
+			t.add(row[0], Cell{Text: system, System: system}, text(fault), value(h.Outage), value(h.Outage.Max()), recovered,
 				value(h.Good), Cell{Value: &h.Lost, OfBase: true}, anomaliesCell(h.Trials), text(strings.Join(h.Shorter, ", ")))
 		}
 	}

@@ -20,7 +20,11 @@ func sweepTable(w *sweep.Sweep) Table {
 	t := newTable(w.Title(), 2, nameColumn("system"), nameColumn(w.Axis))
 	t.Inline = true
 	for _, m := range w.Measures {
-		t.Columns = append(t.Columns, metricColumn(m.Metric).headed(m.Heading()).spread(IntervalOrRange))
+		c := metricColumn(m.Metric).headed(m.Heading())
+		if m.Shown&sweep.InChart != 0 {
+			c.Spread = IntervalOrRange
+		}
+		t.Columns = append(t.Columns, c)
 	}
 	counted := w.Measures[0].OfInjections
 	if counted {

@@ -290,9 +290,5 @@ func (m Measure) adjusted(adjust func(Point, view.Value) view.Value) Measure {
 // largest returns the measure of the largest sample.
 func (m Measure) largest(shown Place) Measure {
 	m.Shown = shown
-	return m.within("at worst").adjusted(func(_ Point, v view.Value) view.Value {
-		v = v.Max()
-		v.Samples = v.Samples[max(0, len(v.Samples)-1):] // so that it shows no range
-		return v
-	})
+	return m.within("at worst").adjusted(func(_ Point, v view.Value) view.Value { return v.Max() })
 }
