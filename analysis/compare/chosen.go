@@ -14,8 +14,8 @@ import (
 // with them.
 type Chosen []Metric
 
-// A testSet is a bit mask of the sets of tests whose p-values are adjusted together. Each set was the default of a
-// release. If they were adjusted as one, a script would miss regressions that its release reported.
+// A testSet is a bit mask of the sets of tests whose p-values are adjusted together. If the sets were adjusted as one,
+// each would lose power to the other.
 type testSet uint8
 
 const (

@@ -19,14 +19,6 @@ import (
 	"nines/results"
 )
 
-// Runs calls [Chosen.Runs] with all metrics.
-func Runs(a, b Run) (Comparison, error) { return Chosen(Metrics()).Runs(a, b) }
-
-// BySystem calls [Chosen.BySystem] with all metrics.
-func BySystem(r Run, against string) (Comparison, error) {
-	return Chosen(Metrics()).BySystem(r, against)
-}
-
 // Runs compares run b with the baseline run a, system by system and, in a matrix, cell by cell. Systems
 // that only one run has are listed in Unmatched. Trials that cannot serve as evidence are excluded and
 // listed in LeftOut; see [analysis.Summary.NoEvidence].

@@ -43,7 +43,7 @@ func sequence(first float64, n int) []float64 {
 
 func compareRuns(t *testing.T, a, b Run) Comparison {
 	t.Helper()
-	c, err := Runs(a, b)
+	c, err := Metrics().Runs(a, b)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -230,14 +230,14 @@ func TestLeftOutAndUnmatched(t *testing.T) {
 func TestNothingInCommon(t *testing.T) {
 	messages := golden.Open(t)
 	a, b := run("old", "s", 1), run("new", "other", 1)
-	_, err := Runs(a, b)
+	_, err := Metrics().Runs(a, b)
 	messagetest.Error(t, messages, "other systems", err, "s other")
 	// Matrix labels may be numbered, so the same label can denote different cells in two runs.
 	b = run("new", "s", 1)
 	b.Trials[0].Summary.Facts.Variant = []results.Variable{{Name: "for", Value: "1s"}}
-	_, err = Runs(a, b)
+	_, err = Metrics().Runs(a, b)
 	messagetest.Error(t, messages, "another cell", err, "for=1s")
-	if _, err := Runs(a, a); err == nil {
+	if _, err := Metrics().Runs(a, a); err == nil {
 		t.Error("a run was compared with itself")
 	}
 }
@@ -259,7 +259,7 @@ func TestBySystem(t *testing.T) {
 		}
 		return strings.Join(out, "\n")
 	}
-	c, err := BySystem(r, "")
+	c, err := Metrics().BySystem(r, "")
 	if err != nil || len(c.Pairs) != 4 {
 		t.Fatalf("%s, %v", names(c), err)
 	}
@@ -267,7 +267,7 @@ func TestBySystem(t *testing.T) {
 	if row := find(t, &c.Pairs[1], "throughput_ops_s"); row.A != 10 || row.B != 30 || row.Change.Value != 20 {
 		t.Errorf("%+v", row)
 	}
-	c, err = BySystem(r, "3pc")
+	c, err = Metrics().BySystem(r, "3pc")
 	if err != nil || len(c.Pairs) != 4 {
 		t.Fatalf("%s, %v", names(c), err)
 	}
@@ -275,9 +275,9 @@ func TestBySystem(t *testing.T) {
 		t.Errorf("%+v", row)
 	}
 	messages.Check(t, "3pc as the baseline", names(c))
-	_, err = BySystem(r, "4pc")
+	_, err = Metrics().BySystem(r, "4pc")
 	messagetest.Error(t, messages, "an unknown baseline", err, "2pc,for=1s 3pc,for=1s paxos,for=1s")
-	if _, err := BySystem(run("x", "s", 1, 2), ""); err == nil {
+	if _, err := Metrics().BySystem(run("x", "s", 1, 2), ""); err == nil {
 		t.Error("one system was compared")
 	}
 }
@@ -316,7 +316,7 @@ func TestSystemThatMissedAFaultIsNotCompared(t *testing.T) {
 			r.Trials = append(r.Trials, NewTrial(s, nil))
 		}
 	}
-	c, err := BySystem(r, "single")
+	c, err := Metrics().BySystem(r, "single")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -331,7 +331,7 @@ func TestSystemThatMissedAFaultIsNotCompared(t *testing.T) {
 	if j := judge(t, "throughput >= baseline - 1%", &c); j.Outcome != Unjudged || !strings.Contains(j.Why, "isolate(leader)") {
 		t.Errorf("%+v", j)
 	}
-	if c, err = BySystem(r, ""); err != nil { // the baseline is the first system that experienced all faults
+	if c, err = Metrics().BySystem(r, ""); err != nil { // the baseline is the first system that experienced all faults
 		t.Fatal(err)
 	}
 	if p := &c.Pairs[1]; p.Spared != "" || find(t, p, "throughput_ops_s").Says != Better {

@@ -58,7 +58,7 @@ func TestNoSystemWinsByItsLeadersLocation(t *testing.T) {
 			for _, s := range all {
 				r.Trials = append(r.Trials, NewTrial(s, nil))
 			}
-			compared, err := BySystem(r, "")
+			compared, err := Metrics().BySystem(r, "")
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -94,7 +94,7 @@ func (c *Comparison) sideValue(m *Metric, s *Side, v view.Value) (value Number, 
 		return Number(v.Max().Estimate), false
 	case m.Quantile > 0 && s.Trials > 1 && !s.allShared():
 		return Number(c.mergedQuantile(m.Quantile, s)), false
-	case m.Wish != Neither && metric.ID(m.Name).Metric().Aggregate != metric.Median:
+	case m.Wish != results.Neither && metric.ID(m.Name).Metric().Aggregate != metric.Median:
 		return Number(v.Estimate), v.Censored
 	}
 	median := v.Evidence.Median()
@@ -148,10 +148,10 @@ func (r *Row) conclude(p float64) {
 // direction returns what a change would say if it is significant. The confidence interval allows for censored
 // values and for trials that were left out, so it can include 0 although the other trials differ.
 func (m *Metric) direction(c Change, against bool) Says {
-	switch better := (c.Value > 0) == (m.Wish == More); {
+	switch better := (c.Value > 0) == (m.Wish == results.More); {
 	case c.Lo < 0 && c.Hi > 0 || math.IsNaN(float64(c.Value)):
 		return Nothing
-	case c.Value == 0 || m.Wish == Neither:
+	case c.Value == 0 || m.Wish == results.Neither:
 		return Differs
 	case better && against:
 		return Nothing

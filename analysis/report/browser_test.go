@@ -204,7 +204,7 @@ func TestPageInBrowser(t *testing.T) {
 func comparisonPage(t *testing.T) string {
 	t.Helper()
 	a, b := syntheticRun("results/old", 8, 1), syntheticRun("results/new", 8, 1.3)
-	c, err := compare.Runs(a, b)
+	c, err := compare.Metrics().Runs(a, b)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -89,7 +89,7 @@ func judgements(t *testing.T, text string, a, b compare.Run) (all []compare.Judg
 func TestComparisonTables(t *testing.T) {
 	a, b := syntheticRun("results/old", 8, 1), syntheticRun("results/new", 8, 1.3)
 	b.Trials[2].Summary.Verdict = analysis.VerdictIllegal
-	c, err := compare.Runs(a, b)
+	c, err := compare.Metrics().Runs(a, b)
 	if err != nil {
 		t.Fatal(err)
 	}

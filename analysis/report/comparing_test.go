@@ -54,7 +54,7 @@ func TestSharedLatencyIsNotShown(t *testing.T) {
 	if slices.Contains(chartNames(shared), "latency-percentiles") {
 		t.Error("a chart compares the latencies")
 	}
-	c, err := compare.Runs(a, b)
+	c, err := compare.Metrics().Runs(a, b)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -137,7 +137,7 @@ func compareRuns(t *testing.T, a, b []analysis.Summary) compare.Comparison {
 		}
 		return r
 	}
-	c, err := compare.Runs(run("a", a), run("b", b))
+	c, err := compare.Metrics().Runs(run("a", a), run("b", b))
 	if err != nil {
 		t.Fatal(err)
 	}

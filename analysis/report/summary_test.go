@@ -264,7 +264,7 @@ func TestOtherSummaries(t *testing.T) {
 	compared := func(trials int, slower float64, condition string) func(io.Writer, View) error {
 		return func(w io.Writer, v View) error {
 			a, b := syntheticRun("results/old", trials, 1), syntheticRun("results/new", trials, slower)
-			c, err := compare.Runs(a, b)
+			c, err := compare.Metrics().Runs(a, b)
 			if err != nil {
 				return err
 			}

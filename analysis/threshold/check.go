@@ -88,18 +88,13 @@ func (c *Threshold) canMatch(t *Term, s Selector, p *PlannedTrial) bool {
 	return p.Marks || slices.ContainsFunc(p.Faults, func(f string) bool { return mayInject(f, s.Value) })
 }
 
-// mayInject reports whether a scheduled fault is the wanted one, or has it as an alternative, a stage or at a point.
-// Only an alternative of each-of can match an injection, but releases run the others too, with an inconclusive threshold.
+// mayInject reports whether a scheduled fault is the wanted one, or has it as an alternative of each-of. An injection
+// is named after the whole of any other fault, so a selector for one of its parts would match nothing.
 func mayInject(scheduled, want string) bool {
 	isWanted := func(f faultexpr.Expr) bool { return withoutSpaces(f.String()) == withoutSpaces(want) }
 	fault := faultexpr.Parse(scheduled)
-	for _, term := range faultexpr.Terms(fault) {
-		_, isCall := term.(faultexpr.Call)
-		if !isCall && slices.ContainsFunc(slices.Collect(faultexpr.All(term)), isWanted) {
-			return true
-		}
-	}
-	return isWanted(fault)
+	choice, _ := fault.(faultexpr.Choice)
+	return isWanted(fault) || choice.Name == "each-of" && slices.ContainsFunc(choice.Alternatives, isWanted)
 }
 
 func (c *Threshold) whyNoMatch(t *Term, trials []PlannedTrial) error {
