@@ -9,8 +9,6 @@
 GO ?= go
 # Flags for go test. -count=1 ignores cached results.
 TESTFLAGS ?=
-# The commit that make check compares with.
-BASE ?=
 # The packages for make golden and make bench.
 PKG ?= ./...
 # A regular expression that selects benchmarks, and how often each runs. benchstat needs 6 runs for a confidence interval.
@@ -78,7 +76,7 @@ module: task ## set the module path of a fork: make module PATH=example.org/you/
 # Testing. internal/test/task/suites.go says what each of these targets runs.
 
 test: ## run the tests that need only Go, except the slow ones and the random searches for planted bugs
-check: ## lint and test only the packages that your changes can affect; select the changes with BASE=COMMIT
+check: ## lint and test all modules, with the slow tests; Go's cache skips the packages that your changes cannot affect
 ci: ## check a change: the linters, make test with the slow tests, the race detector on the engine, and the integration tests
 test-all: ## make ci with many new seeds, plus the random searches, the race detector everywhere, the benchmarks and the other modules
 lint: ## run gofmt, go vet, staticcheck and go mod tidy, changing nothing
@@ -90,7 +88,7 @@ accuracy: ## run the checks of timing accuracy, before results are published (40
 
 .PHONY: $(SUITES) accuracy
 $(SUITES) accuracy: task
-	@$(TASK) -base '$(BASE)' $@ $(TESTFLAGS)
+	@$(TASK) $@ $(TESTFLAGS)
 
 .PHONY: fuzz
 fuzz: task ## run each fuzz target for FUZZTIME (default 10s)

@@ -2,10 +2,11 @@ package report
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -13,28 +14,78 @@ import (
 )
 
 // An event is a line of go test -json.
-type event struct {
-	Action, Package, Test, Output string
-	ImportPath, FailedBuild       string // the package of build output, and the package that did not compile
+type event struct{ Action, Package, Test, Output, OutputType, FailedBuild string }
+
+// A TestName identifies a test or a subtest. Test is empty for the package itself.
+type TestName struct{ Package, Test string }
+
+// String returns the package and the test.
+func (t TestName) String() string { return strings.TrimSpace(t.Package + " " + t.Test) }
+
+func (t TestName) topLevel() TestName {
+	t.Test, _, _ = strings.Cut(t.Test, "/")
+	return t
 }
 
-// A testID names a test or a subtest. The name is empty for the package itself.
-type testID struct{ pkg, name string }
+// A result is the end of a test in one step.
+type result struct {
+	TestName
+	skip string // why it did not run; empty if it passed or failed
+}
 
-// An eventReader collects a step from the output of its command, and prints that output without the
+// A failure is a failed test, or a package or a command that failed outside any test.
+type failure struct {
+	TestName
+	step  string
+	cause []string
+}
+
+var (
+	// crash matches the first line of a failure that the runtime, the race detector or goleak reports.
+	crash = regexp.MustCompile(`^\s*(panic: |fatal error: |WARNING: DATA RACE|goleak: )`)
+	// crashDetail matches the position of a call in a stack trace, and a test that was running at a timeout.
+	crashDetail = regexp.MustCompile(`^\s+/\S+\.go:\d+|^\t\t\S+ \(\S+\)`)
+	// library matches a position in the standard library or in another module.
+	library = regexp.MustCompile(`/src/(runtime|testing|time)/|/[^/]+@v\d`)
+	// message matches the first line of what a test has logged, and captures it without its position.
+	message = regexp.MustCompile(`^\s+\S+\.go:\d+: (.*)`)
+)
+
+// A testOutput is the lines that a test or a package has printed.
+type testOutput struct {
+	all, errors []string
+	crashed     bool
+	lastMessage string
+}
+
+func (o *testOutput) add(e event) {
+	if e.OutputType == "frame" && strings.HasPrefix(e.Output, "=== ") {
+		return
+	}
+	o.all = append(o.all, e.Output)
+	// A cleanup can log after a skip. That must not hide an integration test from its step.
+	if m := message.FindStringSubmatch(e.Output); m != nil && !strings.Contains(o.lastMessage, testenv.Deferred) {
+		o.lastMessage = m[1]
+	}
+	isCrash := crash.MatchString(e.Output)
+	o.crashed = o.crashed || isCrash
+	isDetail := o.crashed && crashDetail.MatchString(e.Output) && !library.MatchString(e.Output)
+	if isCrash || isDetail || strings.HasPrefix(e.OutputType, "error") {
+		o.errors = append(o.errors, e.Output)
+	}
+}
+
+// An eventReader collects the results of a step from the output of its command, and prints that output without the
 // logs of tests that passed. Lines that are not events are printed as they are.
 type eventReader struct {
-	out      io.Writer
-	partial  []byte                      // the incomplete last line
-	plain    []string                    // the lines that were not events
-	builds   map[string]string           // compiler output, by import path
-	running  map[testID]*strings.Builder // the output of the tests that have not ended
-	tests    map[testID]*test            // the top-level tests
-	failures []failure
-}
+	out     io.Writer
+	step    string
+	partial []byte   // the incomplete last line
+	plain   []string // the compiler's output, and the lines that were not events
+	running map[TestName]*testOutput
 
-func newEventReader(out io.Writer) *eventReader {
-	return &eventReader{out: out, builds: map[string]string{}, running: map[testID]*strings.Builder{}, tests: map[testID]*test{}}
+	ended    []result
+	failures []failure
 }
 
 // Write implements [io.Writer].
@@ -53,119 +104,72 @@ func (r *eventReader) Write(p []byte) (int, error) {
 func (r *eventReader) readLine(line []byte) {
 	var e event
 	if json.Unmarshal(line, &e) != nil || e.Action == "" {
-		fmt.Fprintf(r.out, "%s\n", line)
-		r.plain = append(r.plain, string(line))
-		return
+		e = event{Action: "build-output", Output: string(line) + "\n"}
 	}
-	id := testID{e.Package, e.Test}
-	if r.running[id] == nil {
-		r.running[id] = new(strings.Builder)
+	name := TestName{e.Package, e.Test}
+	if r.running[name] == nil {
+		r.running[name] = new(testOutput)
 	}
+	output := r.running[name]
 	switch e.Action {
 	case "build-output":
 		fmt.Fprint(r.out, e.Output)
-		r.builds[e.ImportPath] += e.Output
+		r.plain = append(r.plain, e.Output)
 	case "output":
-		if !strings.HasPrefix(e.Output, "=== ") {
-			r.running[id].WriteString(e.Output)
-		}
+		output.add(e)
 	case "pass", "fail", "skip":
-		output := r.running[id].String()
-		delete(r.running, id)
-		if e.Test == "" {
-			r.endPackage(e, output)
-		} else {
-			r.endTest(e, output)
-		}
+		delete(r.running, name)
+		r.end(e, output)
 	}
 }
 
-func (r *eventReader) endTest(e event, output string) {
-	name, _, isSubtest := strings.Cut(e.Test, "/")
-	t := r.topLevel(e.Package, name)
-	if !isSubtest {
-		t.Action = e.Action
-	}
-	switch e.Action {
-	case "fail":
-		fmt.Fprint(r.out, output)
-		if messages := explain(output); len(messages) > 0 {
-			r.failures = append(r.failures, failure{e.Package, e.Test, messages})
-		} else if !r.hasFailure(e.Package, e.Test+"/") { // an example, or a test that only logged its reason
-			r.failures = append(r.failures, failure{e.Package, e.Test, [][]string{lines(output)}})
-		}
-	case "skip":
-		if messages := explain(output); !isSubtest && len(messages) > 0 {
-			t.Skip = messages[len(messages)-1][0]
-		}
-		for _, reason := range []string{testenv.TooSlow, testenv.Deferred, testenv.RandomSearch, testenv.NeedsIdleMachine, testenv.Unavailable} {
-			if _, detail, found := strings.Cut(output, reason); found {
-				detail, _, _ = strings.Cut(detail, "\n")
-				if !slices.Contains(t.NotRun, reason+detail) {
-					t.NotRun = append(t.NotRun, reason+detail)
-				}
+func (r *eventReader) end(e event, output *testOutput) {
+	name := TestName{e.Package, e.Test}
+	switch {
+	case e.Test != "" && e.Action == "skip":
+		r.ended = append(r.ended, result{name, cmp.Or(output.lastMessage, "skipped without a reason")})
+	case e.Test != "":
+		r.ended = append(r.ended, result{TestName: name})
+	case e.Action == "pass" && len(output.all) > 0:
+		fmt.Fprint(r.out, output.all[len(output.all)-1]) // the result of the package
+	case e.Action == "fail": // a timeout or a crash leaves its output with a test that never ends
+		for unfinished, output := range r.running {
+			if unfinished.Package == e.Package {
+				r.fail(unfinished, output.all, output.errors)
 			}
 		}
 	}
-}
-
-func (r *eventReader) topLevel(pkg, name string) *test {
-	id := testID{pkg, name}
-	if r.tests[id] == nil {
-		r.tests[id] = &test{Package: pkg, Name: name}
-	}
-	return r.tests[id]
-}
-
-// hasFailure reports whether a test of the package has failed whose name has the prefix.
-func (r *eventReader) hasFailure(pkg, prefix string) bool {
-	return slices.ContainsFunc(r.failures, func(f failure) bool { return f.Package == pkg && strings.HasPrefix(f.Test, prefix) })
-}
-
-func (r *eventReader) endPackage(e event, output string) {
 	if e.Action != "fail" {
-		if e.Action == "pass" { // the last line is the result
-			fmt.Fprint(r.out, output[strings.LastIndex(strings.TrimSuffix(output, "\n"), "\n")+1:])
-		}
 		return
 	}
-	// A timeout, a fatal error or a panic in another goroutine leaves its output with a test that never ends.
-	for _, id := range slices.SortedFunc(maps.Keys(r.running), compareIDs) {
-		if id.pkg != e.Package {
-			continue
-		}
-		unfinished := r.running[id].String()
-		fmt.Fprint(r.out, unfinished)
-		if messages := explain(unfinished); len(messages) > 0 {
-			r.failures = append(r.failures, failure{id.pkg, id.name, messages})
-		}
-	}
-	fmt.Fprint(r.out, output)
-	switch messages := explain(output); {
-	case e.FailedBuild != "": // this fails every package that imports it, so it is listed once
-		if pkg, _, _ := strings.Cut(e.FailedBuild, " "); !r.hasFailure(pkg, "") {
-			r.failures = append(r.failures, failure{pkg, "", [][]string{lines(r.builds[e.FailedBuild])}})
-		}
-	case len(messages) > 0:
-		r.failures = append(r.failures, failure{e.Package, "", messages})
-	case !r.hasFailure(e.Package, ""):
-		r.failures = append(r.failures, failure{e.Package, "", [][]string{lines(output)}})
+	isExplained := slices.ContainsFunc(r.failures, func(f failure) bool {
+		return f.Package == e.Package && (e.Test == "" || strings.HasPrefix(f.Test, e.Test+"/"))
+	})
+	switch {
+	case e.FailedBuild != "": // this fails every package that imports it, so it is listed under its own name
+		pkg, _, _ := strings.Cut(e.FailedBuild, " ")
+		r.fail(TestName{Package: pkg}, output.all, r.plain)
+	case len(output.errors) > 0 || isExplained:
+		r.fail(name, output.all, output.errors)
+	default: // an example, or a test that only logged its reason
+		r.fail(name, output.all, output.all)
 	}
 }
 
-func compareIDs(a, b testID) int { return strings.Compare(a.pkg+" "+a.name, b.pkg+" "+b.name) }
+// fail prints the output of a test, and records a failure if there is a cause.
+func (r *eventReader) fail(name TestName, output, cause []string) {
+	fmt.Fprint(r.out, strings.Join(output, ""))
+	if len(cause) > 0 {
+		r.failures = append(r.failures, failure{name, r.step, cause})
+	}
+}
 
-// finish returns the step, given the error with which its command exited.
-func (r *eventReader) finish(exit error) step {
+// finish ends the step, given the error with which its command exited. That error always leaves a failure.
+func (r *eventReader) finish(exit error) {
 	if len(r.partial) > 0 {
 		r.readLine(r.partial)
 	}
-	s := step{Failures: r.failures}
-	for _, id := range slices.SortedFunc(maps.Keys(r.tests), compareIDs) {
-		s.Tests = append(s.Tests, *r.tests[id])
+	if exit != nil && len(r.failures) == 0 {
+		r.fail(TestName{}, nil, append(r.plain, exit.Error()))
 	}
-	if exit != nil && len(s.Failures) == 0 {
-		s.Failures = []failure{{Messages: [][]string{append(r.plain, exit.Error())}}}
-	}
-	return s
 }

@@ -1,3 +1,6 @@
+// Package report runs the steps of a make target, and summarizes what did not run and what failed.
+//
+// A step is one command. If it is go test -json, its results are printed as go test prints them without -v.
 package report
 
 import (
@@ -5,34 +8,22 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
+	"strconv"
+	"strings"
 	"sync"
 	"time"
-
-	"nines/internal/test/testenv"
 )
 
-// Files in the directory of a run.
-const (
-	usageFile  = "cpu-times.json" // one usage per line
-	notRunFile = "not-run.txt"
-)
-
-// A Run records steps. Its steps can run concurrently.
+// A Run records steps, which can run concurrently. Its zero value is ready for use.
 type Run struct {
-	dir    string
-	module Module
-
-	mu    sync.Mutex
-	steps []step // in the order in which they ended
+	mu       sync.Mutex
+	steps    int
+	ended    []result // in the order in which their steps ended
+	failures []failure
 }
-
-// A Module is the main module. The summary names packages by their directories in it.
-type Module struct{ Path, Dir string }
 
 // A Command is what a step runs.
 type Command struct {
@@ -42,86 +33,40 @@ type Command struct {
 	Env  []string // added to the environment
 }
 
-// A step is the record of one command.
-type step struct {
-	Name     string
-	Began    time.Time
-	Took     time.Duration
-	CPU      time.Duration // of the command and the descendants that it waited for
-	Tests    []test        // the top-level tests
-	Failures []failure     // empty if the step passed
-}
-
-// A test is the result of a top-level test.
-type test struct {
-	Package, Name string
-	Action        string   // pass, fail or skip
-	Skip          string   // the message of a test that was skipped as a whole
-	NotRun        []string // why the test or its subtests were left to another target, or what the machine lacks for them
-}
-
-// A failure is a failed test, or a package or a command that failed outside any test.
-type failure struct {
-	Package, Test string
-	Messages      [][]string // the lines of each message that may explain the failure, in order
-}
-
-// NewRun begins a run that keeps its files in dir, and removes those of the previous run.
-func NewRun(dir string, module Module) (*Run, error) {
-	dir, err := filepath.Abs(dir)
-	if err != nil {
-		return nil, err
-	}
-	r := &Run{dir: dir, module: module}
-	for _, name := range []string{usageFile, notRunFile} {
-		if err := os.Remove(r.path(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, err
-		}
-	}
-	return r, os.MkdirAll(dir, 0o755)
-}
-
-func (r *Run) path(name string) string { return filepath.Join(r.dir, name) }
-
 // Step runs a command, prints its output, and records its result.
 func (r *Run) Step(ctx context.Context, out io.Writer, c Command) {
 	fmt.Fprintf(out, "\n== %s\n", c.Name)
 	began := time.Now()
-	events := newEventReader(out)
+	events := &eventReader{out: out, step: c.Name, running: map[TestName]*testOutput{}}
 	cmd := exec.CommandContext(ctx, c.Args[0], c.Args[1:]...)
 	cmd.Dir = c.Dir
 	cmd.Env = append(cmd.Environ(), c.Env...)
 	cmd.Stdout = events
 	cmd.Stderr = events
+	cmd.Cancel = func() error { return interrupt(cmd.Process) }
 	cmd.WaitDelay = 10 * time.Second // a process that a test left behind can hold the pipe open
-	exit := cmd.Run()
-	s := events.finish(errors.Join(exit, ctx.Err()))
-	s.Name = c.Name
-	s.Began = began
-	s.Took = time.Since(began)
-	s.CPU = cpuTime(cmd)
+	events.finish(errors.Join(cmd.Run(), ctx.Err()))
+	fmt.Fprintf(out, "-- %s took %.0f s\n", c.Name, time.Since(began).Seconds())
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.steps = append(r.steps, s)
+	r.steps++
+	r.ended = append(r.ended, events.ended...)
+	r.failures = append(r.failures, events.failures...)
 }
 
-func (r *Run) ended() []step {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.Clone(r.steps)
-}
-
-// A TestName identifies a top-level test.
-type TestName struct{ Package, Test string }
-
-// IntegrationTests returns the integration tests that the steps so far have turned off, so that a later step
-// can run exactly those.
-func (r *Run) IntegrationTests() (names []TestName) {
-	for _, t := range resultsByTest(r.ended()) {
-		if slices.Contains(t.NotRun, testenv.Deferred) {
-			names = append(names, TestName{t.Package, t.Name})
+// interrupt signals a process and, on Linux, its children. The go command does not pass a signal on to the tests.
+func interrupt(p *os.Process) error {
+	err := p.Signal(os.Interrupt)
+	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", p.Pid)) // the pattern is valid
+	for _, list := range lists {
+		children, _ := os.ReadFile(list) // the thread may have ended
+		for child := range strings.FieldsSeq(string(children)) {
+			if pid, err := strconv.Atoi(child); err == nil {
+				p, _ := os.FindProcess(pid) // cannot fail on Linux
+				_ = p.Signal(os.Interrupt)  // it may have ended
+			}
 		}
 	}
-	return names
+	return err
 }

@@ -2,13 +2,10 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
 	"strings"
-
-	"nines/internal/test/report"
 )
 
 // A goCommand is the name or the path of the go binary.
@@ -16,16 +13,6 @@ type goCommand string
 
 // args returns the command line of a go command.
 func (g goCommand) args(args ...string) []string { return append([]string{string(g)}, args...) }
-
-// module describes the main module, whose path a fork may have changed.
-func (g goCommand) module(ctx context.Context) (m report.Module, err error) {
-	text, err := output(command(ctx, g.args("list", "-m", "-json")...))
-	if err != nil {
-		return m, err
-	}
-	err = json.Unmarshal([]byte(text), &m)
-	return m, err
-}
 
 // command returns a command that prints to this process's output. When ctx ends, the command is interrupted
 // instead of killed, so that it can remove what it has started.

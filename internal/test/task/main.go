@@ -14,8 +14,6 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
-
-	"nines/internal/test/report"
 )
 
 // errFailed means that the reason is already on the screen.
@@ -24,18 +22,13 @@ var errFailed = errors.New("failed")
 // options are the flags of this command.
 type options struct {
 	goBinary string
-	base     string
 	out      string
 	fuzzTime string
 }
 
 func main() {
-	if report.IsMeasurement(os.Args[1:]) {
-		os.Exit(report.Measure(os.Args[1:], os.Stdout, os.Stderr))
-	}
 	var o options
 	flag.StringVar(&o.goBinary, "go", "go", "the go command")
-	flag.StringVar(&o.base, "base", "", "for check: the commit to compare with")
 	flag.StringVar(&o.out, "out", "", "for kubernetes: the directory of the reports")
 	flag.StringVar(&o.fuzzTime, "fuzztime", "", "for fuzz: the time for each fuzz target")
 	flag.Parse()
@@ -57,7 +50,7 @@ func main() {
 func run(ctx context.Context, o options, target string, args []string) error {
 	g := goCommand(o.goBinary)
 	if s, ok := suites()[target]; ok {
-		return runSuite(ctx, g, s, o.base, args)
+		return runSuite(ctx, g, s, args)
 	}
 	switch target {
 	case "golden":

@@ -17,11 +17,10 @@ func renameModule(ctx context.Context, g goCommand, args []string) error {
 		return errors.New("give the new module path, as in: make module PATH=example.org/you/nines")
 	}
 	path := args[0]
-	current, err := g.module(ctx)
+	old, err := output(command(ctx, g.args("list", "-m")...))
 	if err != nil {
 		return err
 	}
-	old := current.Path
 	files, err := output(command(ctx, "git", "ls-files", "-z", "*.go"))
 	if err != nil {
 		return err

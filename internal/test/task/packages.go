@@ -6,22 +6,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"nines/internal/test/affected"
 )
 
 // dragonboatModule is the only nested module that users install. It proves that the exported API suffices for an adapter.
 const dragonboatModule = "contrib/dragonboat"
 
-// everything selects the whole repository. The nested modules are separate so that users of nines need not download
-// their dependencies.
-func everything() affected.Selection {
-	return affected.Selection{
-		Lint:    []string{"./..."},
-		Test:    []string{"./..."},
-		Modules: []string{"bench/peers", dragonboatModule, "testbed/kubernetes"},
-	}
-}
+// nestedModules returns the modules that are separate so that users of nines need not download their dependencies.
+func nestedModules() []string { return []string{"bench/peers", dragonboatModule, "testbed/kubernetes"} }
 
 // slowestFirst puts the package with the longest tests first, so that it does not run alone at the end. The go
 // command tests a package once, even if two arguments select it.
@@ -87,7 +78,8 @@ func readTestFiles(tree fs.FS) (files []testFile, err error) {
 // isOutsideModule reports whether the pattern ./... excludes a directory.
 func isOutsideModule(tree fs.FS, dir string) bool {
 	_, err := fs.Stat(tree, path.Join(dir, "go.mod"))
-	return err == nil || affected.Ignored(dir)
+	name := path.Base(dir)
+	return err == nil || name == "testdata" || name[0] == '.' || name[0] == '_'
 }
 
 // functions returns the names of the file's functions that begin with a prefix.

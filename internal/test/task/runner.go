@@ -14,20 +14,18 @@ import (
 	"sync"
 	"time"
 
-	"nines/internal/test/affected"
 	"nines/internal/test/report"
 	"nines/internal/test/testenv"
 )
 
-// workDir has this binary and the files of the last run.
-const workDir = ".test"
+// notRunFile lists the tests that the last run skipped. The Makefile builds this binary in the same directory.
+const notRunFile = ".test/not-run.txt"
 
 // A runner runs the steps of a suite.
 type runner struct {
 	suite
 	goCommand goCommand
 	run       *report.Run
-	scope     affected.Selection
 	files     []testFile
 	testFlags []string // for every go test
 	env       []string // for every step
@@ -36,18 +34,15 @@ type runner struct {
 	prefix []string // of every command line
 }
 
-func runSuite(ctx context.Context, g goCommand, s suite, base string, testFlags []string) error {
-	r, err := newRunner(ctx, g, s, testFlags)
+func runSuite(ctx context.Context, g goCommand, s suite, testFlags []string) error {
+	files, err := readTestFiles(os.DirFS("."))
 	if err != nil {
 		return err
 	}
-	if s.onlyChanged {
-		changes, err := affected.Find(".", base)
-		if err != nil {
-			return err
-		}
-		fmt.Printf("Files that changed since %s: %d. To compare with another commit, set BASE.\n", changes.Since, changes.Files)
-		r.scope = changes.Selection
+	r := &runner{suite: s, goCommand: g, run: new(report.Run), files: files, testFlags: testFlags, out: os.Stdout}
+	r.env = []string{"GORACE=atexit_sleep_ms=0"} // the race detector would sleep for a second at each exit
+	if s.slow {
+		r.env = append(r.env, testenv.SlowVariable+"=on")
 	}
 	if err := downloadModules(ctx, g); err != nil {
 		return err
@@ -61,44 +56,11 @@ func runSuite(ctx context.Context, g goCommand, s suite, base string, testFlags 
 	fmt.Print(seedNote) // also at the start, for a run that never ends
 	r.runSteps(ctx)
 	fmt.Print(seedNote)
-	passed, err := r.run.Summarize(os.Stdout, s.leftOut())
+	passed, err := r.run.Summarize(os.Stdout, s.leftOut(), notRunFile)
 	if err == nil && !passed {
 		return errFailed
 	}
 	return cmp.Or(err, ctx.Err())
-}
-
-func newRunner(ctx context.Context, g goCommand, s suite, testFlags []string) (*runner, error) {
-	module, err := g.module(ctx)
-	if err != nil {
-		return nil, err
-	}
-	run, err := report.NewRun(workDir, module)
-	if err != nil {
-		return nil, err
-	}
-	measureFlags, err := run.MeasureFlags()
-	if err != nil {
-		return nil, err
-	}
-	files, err := readTestFiles(os.DirFS("."))
-	if err != nil {
-		return nil, err
-	}
-	r := &runner{
-		suite:     s,
-		goCommand: g,
-		run:       run,
-		scope:     everything(),
-		files:     files,
-		testFlags: slices.Concat(measureFlags, testFlags),
-		env:       []string{"GORACE=atexit_sleep_ms=0"}, // the race detector would sleep for a second at each exit
-		out:       os.Stdout,
-	}
-	if s.slow {
-		r.env = append(r.env, testenv.SlowVariable+"=on")
-	}
-	return r, nil
 }
 
 func randomSeed() string { return strconv.Itoa(1 + rand.IntN(1_000_000_000)) }
@@ -149,15 +111,15 @@ func (r *runner) runSteps(ctx context.Context) {
 }
 
 func (r *runner) untimedSteps(ctx context.Context) {
-	if r.lint && len(r.scope.Lint) > 0 {
-		r.runLinters(ctx, ".", r.scope.Lint)
+	if r.lint {
+		r.runLinters(ctx, ".")
 	}
 	if r.benchmarks {
 		r.benchmarksOnce(ctx)
 	}
-	for _, dir := range r.scope.Modules {
+	for _, dir := range nestedModules() {
 		if r.lintModules {
-			r.runLinters(ctx, dir, []string{"./..."})
+			r.runLinters(ctx, dir)
 		}
 		switch {
 		case r.testModules:

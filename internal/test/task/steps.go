@@ -35,13 +35,13 @@ func (r *runner) checkFormat(ctx context.Context) {
 	r.limitedStep(ctx, report.Command{Name: "go mod tidy", Args: r.goCommand.args("mod", "tidy", "-diff")})
 }
 
-// runLinters runs go vet and staticcheck on packages of the module in dir.
-func (r *runner) runLinters(ctx context.Context, dir string, packages []string) {
+// runLinters runs go vet and staticcheck on the module in dir.
+func (r *runner) runLinters(ctx context.Context, dir string) {
 	where := ""
 	if dir != "." {
 		where = " on " + dir
 	}
-	r.limitedStep(ctx, report.Command{Name: "go vet" + where, Dir: dir, Args: append(r.goCommand.args("vet"), packages...)})
+	r.limitedStep(ctx, report.Command{Name: "go vet" + where, Dir: dir, Args: r.goCommand.args("vet", "./...")})
 
 	// Only the main module has staticcheck among its tools. If it cannot be built, the step shows why.
 	staticcheck := r.goCommand.args("tool", "staticcheck")
@@ -50,11 +50,11 @@ func (r *runner) runLinters(ctx context.Context, dir string, packages []string) 
 			staticcheck = []string{path}
 		}
 	}
-	r.limitedStep(ctx, report.Command{Name: "staticcheck" + where, Dir: dir, Args: append(staticcheck, packages...)})
+	r.limitedStep(ctx, report.Command{Name: "staticcheck" + where, Dir: dir, Args: append(staticcheck, "./...")})
 }
 
 func (r *runner) unitTests(ctx context.Context) {
-	c := r.goTest("unit tests", nil, slowestFirst(r.scope.Test))
+	c := r.goTest("unit tests", nil, slowestFirst([]string{"./..."}))
 	c.Env = []string{integrationOff}
 	r.step(ctx, c)
 }

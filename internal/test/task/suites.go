@@ -2,8 +2,6 @@ package main
 
 // A suite says which checks a target runs. All of them run even if one fails, and a summary follows.
 type suite struct {
-	onlyChanged bool // only the packages and modules that the changes can affect
-
 	lint        bool // gofmt, go mod tidy, go vet and staticcheck
 	lintModules bool // go vet and staticcheck on the nested modules
 	testContrib bool // the short tests of [dragonboatModule]
@@ -31,7 +29,7 @@ func suites() map[string]suite {
 	all.benchmarks = true
 	return map[string]suite{
 		"test":        {unit: true},
-		"check":       {onlyChanged: true, lint: true, lintModules: true, testModules: true, unit: true, slow: true},
+		"check":       {lint: true, lintModules: true, testModules: true, unit: true, slow: true},
 		"ci":          ci,
 		"test-all":    all,
 		"lint":        {lint: true},
@@ -53,7 +51,6 @@ func (s suite) leftOut() (notes []string) {
 		isLeftOut bool
 		note      string
 	}{
-		{s.onlyChanged, "the packages that the changes cannot affect, which make ci checks"},
 		{!s.lint, "the linters, which make ci runs"},
 		{!s.raceEngine, "the race detector on the engine, which make ci runs"},
 		{!s.raceAll, "the race detector on the other packages, which make test-all runs"},

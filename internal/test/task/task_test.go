@@ -28,7 +28,7 @@ func TestTestAllHasEveryCheck(t *testing.T) {
 	fields := reflect.ValueOf(all)
 	for i := range fields.NumField() {
 		name := fields.Type().Field(i).Name
-		want := name != "onlyChanged" && name != "accuracy"
+		want := name != "accuracy"
 		if got := fields.Field(i).Bool(); got != want {
 			t.Errorf("%s is %v, want %v", name, got, want)
 		}
@@ -60,7 +60,7 @@ func TestEveryNestedModuleIsChecked(t *testing.T) {
 		t.Fatalf("found %q, %v", files, err)
 	}
 	for _, file := range files {
-		if dir := strings.TrimPrefix(filepath.ToSlash(filepath.Dir(file)), root+"/"); !slices.Contains(everything().Modules, dir) {
+		if dir := strings.TrimPrefix(filepath.ToSlash(filepath.Dir(file)), root+"/"); !slices.Contains(nestedModules(), dir) {
 			t.Errorf("no target checks the module %s", dir)
 		}
 	}

@@ -16,7 +16,12 @@ func TestServer(t *testing.T) {
 	t.Run("b", func(t *testing.T) { testenv.Integration(t) })
 }
 
-func TestSSH(t *testing.T) { testenv.Require(t, errors.New("no sshd")) }
+func TestSSH(t *testing.T) {
+	if testenv.GoOnly() {
+		t.Cleanup(func() { t.Log("after the skip") })
+	}
+	testenv.Require(t, errors.New("no sshd"))
+}
 
 func TestAccuracyOfTimer(t *testing.T) { testenv.Accuracy(t) }
 
