@@ -131,8 +131,10 @@ var libraries = map[string]library{
 	"golang.org/x/text":                 {code: "internal/base/text"},
 
 	// Extensions of the standard library.
-	"golang.org/x/sync": {code: everywhere},
-	"golang.org/x/sys":  {code: everywhere},
+	"golang.org/x/net/http/httpguts": {code: "internal/existing/httppool"},
+	"golang.org/x/net/idna":          {code: "internal/existing/httppool"},
+	"golang.org/x/sync":              {code: everywhere},
+	"golang.org/x/sys":               {code: everywhere},
 
 	// Tests.
 	"github.com/cockroachdb/datadriven":        {tests: everywhere},

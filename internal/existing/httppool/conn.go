@@ -10,9 +10,9 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
-	"strings"
 	"time"
-	"unicode"
+
+	"golang.org/x/net/idna"
 
 	"nines/internal/existing/reconnect"
 )
@@ -45,7 +45,7 @@ func dial(ctx context.Context, u *url.URL, cfg Config) (*conn, error) {
 	if u.Scheme != "http" || !canPeek {
 		return dialClientConn(ctx, u, cfg)
 	}
-	s, err := dialSocket(ctx, address(ctx, u))
+	s, err := dialSocket(ctx, address(u))
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func dialClientConn(ctx context.Context, u *url.URL, cfg Config) (*conn, error) 
 		return nil
 	}
 	var err error
-	if c.client, err = t.NewClientConn(ctx, u.Scheme, address(ctx, u)); err != nil {
+	if c.client, err = t.NewClientConn(ctx, u.Scheme, address(u)); err != nil {
 		return nil, err
 	}
 	c.stale = c.socket.closedByPeer // net/http may not have noticed yet
@@ -90,26 +90,16 @@ func dialClientConn(ctx context.Context, u *url.URL, cfg Config) (*conn, error) 
 }
 
 // address returns the HOST:PORT of a URL, with an international domain name in its ASCII form.
-func address(ctx context.Context, u *url.URL) string {
+func address(u *url.URL) string {
 	port := u.Port()
 	if port == "" {
 		port = map[string]string{"http": "80", "https": "443"}[u.Scheme]
 	}
-	hostPort := net.JoinHostPort(u.Hostname(), port)
-	if !strings.ContainsFunc(hostPort, func(r rune) bool { return r > unicode.MaxASCII }) {
-		return hostPort
+	host := u.Hostname()
+	if ascii, err := idna.Lookup.ToASCII(host); err == nil { // it refuses an IPv6 address, or a name with an underscore
+		host = ascii
 	}
-	// The standard library reveals that form only to a dialer. This one connects to nothing.
-	converted := make(chan string, 1)
-	t := &http.Transport{DialContext: func(_ context.Context, _, address string) (net.Conn, error) {
-		converted <- address
-		return nil, errors.ErrUnsupported
-	}}
-	q := &http.Request{URL: u, Header: make(http.Header)}
-	if _, err := t.RoundTrip(q.WithContext(ctx)); errors.Is(err, errors.ErrUnsupported) {
-		return <-converted
-	}
-	return hostPort
+	return net.JoinHostPort(host, port)
 }
 
 // close closes the socket first, because the farewell of TLS may block.

@@ -3,8 +3,9 @@ package httppool
 import (
 	"context"
 	"net/http"
-	"strings"
 	"time"
+
+	"golang.org/x/net/http/httpguts"
 
 	"nines/internal/base/sleep"
 )
@@ -50,14 +51,7 @@ func isRepeatable(q *http.Request) bool { return q.Context().Value(repeatableKey
 
 // asksToClose reports whether no request may follow q on its connection (RFC 9112, section 9.6).
 func asksToClose(q *http.Request) bool {
-	for _, value := range q.Header["Connection"] {
-		for option := range strings.SplitSeq(value, ",") {
-			if strings.EqualFold(strings.TrimSpace(option), "close") {
-				return true
-			}
-		}
-	}
-	return q.Close
+	return q.Close || httpguts.HeaderValuesContainsToken(q.Header["Connection"], "close")
 }
 
 // noteResponse learns from a response on an HTTP/1.1 connection. It reports whether it has taken the connection out

@@ -8,7 +8,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"unicode"
+
+	"golang.org/x/net/http/httpguts"
 )
 
 // encode writes a request to an empty buffer, with a header that asks for gzip if gzipped is true.
@@ -30,23 +31,17 @@ func encode(b *bytes.Buffer, q *http.Request, gzipped bool) error {
 // invalid (RFC 9110, section 5).
 func checkHeader(h http.Header) error {
 	for name, values := range h {
-		if name == "" || strings.ContainsFunc(name, isDelimiter) {
+		if !httpguts.ValidHeaderFieldName(name) {
 			return fmt.Errorf("http: invalid header field name %q", name)
 		}
 		for _, v := range values {
-			if strings.ContainsFunc(v, isControl) {
+			if !httpguts.ValidHeaderFieldValue(v) {
 				return fmt.Errorf("http: invalid header field value for %q", name) // the value may be a secret
 			}
 		}
 	}
 	return nil
 }
-
-func isDelimiter(r rune) bool {
-	return r <= ' ' || r >= unicode.MaxASCII || strings.ContainsRune(`"(),/:;<=>?@[\]{}`, r)
-}
-
-func isControl(r rune) bool { return r < ' ' && r != '\t' || r == unicode.MaxASCII }
 
 // mayAskForGzip reports whether [http.Transport] would ask for a compressed response.
 func mayAskForGzip(q *http.Request) bool {

@@ -148,9 +148,13 @@ func TestIdleConnectionExpires(t *testing.T) {
 }
 
 func TestInternationalDomainName(t *testing.T) {
-	q, _ := http.NewRequest(http.MethodGet, "https://bücher.example/", nil)
-	if got, want := address(t.Context(), q.URL), "xn--bcher-kva.example:443"; got != want {
-		t.Errorf("got %s, want %s", got, want)
+	for url, want := range map[string]string{
+		"https://Bücher.example/": "xn--bcher-kva.example:443", "http://my_db:81/": "my_db:81", "http://[::1]/": "[::1]:80",
+	} {
+		q, _ := http.NewRequest(http.MethodGet, url, nil)
+		if got := address(q.URL); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }
 
