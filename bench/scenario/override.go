@@ -8,13 +8,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/internal/base/command"
 	"nines/internal/base/humanize"
 	"nines/internal/base/quantity"
+	textfile "nines/internal/base/text"
 	"nines/internal/base/tree"
 )
 
@@ -303,14 +303,11 @@ func readConfigFile(file string) (string, error) {
 	if info, err := os.Stat(file); err == nil && (!info.Mode().IsRegular() || info.Size() > maxSize) {
 		return "", fmt.Errorf("%s: want a regular file of at most 1 MiB", file)
 	}
-	data, err := os.ReadFile(file)
-	if err != nil {
-		return "", err
+	if file == textfile.Stdin { // here it is the name of a file
+		file = "./" + file
 	}
-	if !utf8.Valid(data) {
-		return "", fmt.Errorf("%s is not UTF-8 text", file)
-	}
-	return strings.ReplaceAll(strings.TrimPrefix(string(data), "\ufeff"), "\r\n", "\n"), nil
+	data, err := textfile.ReadFile(file, maxSize)
+	return strings.ReplaceAll(string(data), "\r\n", "\n"), err
 }
 
 // imply adds the named settings that follow from a system's overrides, so that everything derived

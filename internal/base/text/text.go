@@ -14,7 +14,9 @@ import (
 	"os"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 	"golang.org/x/text/unicode/norm"
 )
 
@@ -97,8 +99,6 @@ const (
 
 // binaryFormats lists the magic numbers of formats that are not text, each with a remedy.
 var binaryFormats = []struct{ begins, is string }{
-	{"\xff\xfe\x00\x00", "UTF-32: save it as UTF-8"},
-	{"\x00\x00\xfe\xff", "UTF-32: save it as UTF-8"},
 	{"PK\x03\x04", "a spreadsheet (xlsx, ods) or another zip archive: save the sheet as CSV, or extract the archive"},
 	{"\xd0\xcf\x11\xe0", "an Excel 97-2003 spreadsheet: save the sheet as CSV"},
 	{"%PDF", "a PDF: use the text that it was made from"},
@@ -147,15 +147,9 @@ func decode(r io.Reader, unpacked int) (io.Reader, error) {
 		return nil, errors.New("the file looks like Gatling's binary simulation.log, and only its text form is read: convert it to CSV, and name the columns with --columns")
 	case len(head) > tarMagicOffset && bytes.HasPrefix(head[tarMagicOffset:], []byte("ustar")):
 		return nil, errors.New("the file is a tar archive: extract it, and pass the file inside")
-	case bytes.HasPrefix(head, []byte{0xff, 0xfe}), bytes.HasPrefix(head, []byte{0xfe, 0xff}):
-		return normalizeLineEndings(bufio.NewReaderSize(unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder().Reader(in), 1<<16))
-	case bytes.Count(head, []byte{0}) > len(head)/4:
-		return nil, errors.New("this looks like UTF-16 without a byte order mark: save it as UTF-8")
 	}
-	if bytes.HasPrefix(head, []byte("\xef\xbb\xbf")) {
-		_, _ = in.Discard(3) // cannot fail: the bytes were already peeked at
-	}
-	return normalizeLineEndings(bufio.NewReaderSize(&utf8Checker{in: in, line: 1}, 1<<16))
+	decoder := transform.Chain(unicode.BOMOverride(transform.Nop), new(validator))
+	return normalizeLineEndings(bufio.NewReaderSize(transform.NewReader(in, decoder), 1<<16))
 }
 
 // normalizeLineEndings converts carriage returns to line feeds if the text has no line feeds, as on classic Mac OS.
@@ -188,53 +182,22 @@ type cutOffError struct{ error }
 
 func (cutOffError) Unwrap() error { return io.ErrUnexpectedEOF }
 
-// utf8Checker is a reader that fails, with the line number, on input that is not UTF-8.
-type utf8Checker struct {
-	in      io.Reader
-	line    int
-	partial []byte // an incomplete rune from the end of the previous read
-	err     error
-}
+// A validator is [encoding.UTF8Validator] with an error that names the line and the byte.
+type validator struct{ lineFeeds int }
 
-func (v *utf8Checker) Read(b []byte) (int, error) {
-	if v.err != nil {
-		return 0, v.err
-	}
-	n := copy(b, v.partial)
-	if n < len(b) {
-		more, err := v.in.Read(b[n:])
-		n, v.err = n+more, err
-	}
-	text := b[:n]
-	whole := len(text)
-	if v.err == nil && !utf8.Valid(text) {
-		for cut := 1; cut < utf8.UTFMax && cut < whole; cut++ {
-			if rest := text[whole-cut:]; utf8.RuneStart(rest[0]) {
-				if !utf8.FullRune(rest) {
-					whole -= cut
-				}
-				break
-			}
+func (v *validator) Reset() { v.lineFeeds = 0 }
+
+func (v *validator) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
+	nDst, nSrc, err = encoding.UTF8Validator.Transform(dst, src, atEOF)
+	v.lineFeeds += bytes.Count(src[:nSrc], []byte("\n"))
+	if err == encoding.ErrInvalidUTF8 {
+		err = fmt.Errorf("line %d: the byte %#02x is not valid UTF-8: the file has another encoding, such as Windows-1252; save it as UTF-8",
+			v.lineFeeds+1, src[nSrc])
+		if !utf8.FullRune(src[nSrc:]) {
+			err = cutOffError{err}
 		}
 	}
-	v.partial = append(v.partial[:0], text[whole:]...)
-	if text = text[:whole]; utf8.Valid(text) {
-		v.line += bytes.Count(text, []byte("\n"))
-		return whole, v.err
-	}
-	for at := 0; ; {
-		c, size := utf8.DecodeRune(text[at:])
-		if c == utf8.RuneError && size == 1 {
-			v.err = fmt.Errorf("line %d: the byte %#02x is not valid UTF-8: the file has another encoding, such as Windows-1252; save it as UTF-8",
-				v.line+bytes.Count(text[:at], []byte("\n")), text[at])
-			if !utf8.FullRune(text[at:]) {
-				v.err = cutOffError{v.err}
-				return at, v.err
-			}
-			return 0, v.err
-		}
-		at += size
-	}
+	return nDst, nSrc, err
 }
 
 // Composed returns the text in Unicode normalization form C, so that texts that look the same compare

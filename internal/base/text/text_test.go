@@ -78,11 +78,11 @@ func TestRefused(t *testing.T) {
 		"Latin-1 at the end":     "a\nb\n\xe9",
 		"Markdown":               "```csv\na,b\n```\n",
 		"spreadsheet":            "PK\x03\x04rest",
-		"UTF-16":                 "a\x00b\x00c\x00",
+		"Latin-1 after a mark":   "\xef\xbb\xbfcl\xe9\n",
+		"Latin-1 far down":       strings.Repeat("größe,価\n", 9000) + "cl\xe9\n",
 		"compressed spreadsheet": gzipped(t, "PK\x03\x04rest"),
 		"compressed three times": gzipped(t, gzipped(t, gzipped(t, "a"))),
 		"tar archive":            strings.Repeat("\x00", 257) + "ustar",
-		"UTF-32":                 "\xff\xfe\x00\x00a\x00\x00\x00",
 		"truncated gzip":         gzipped(t, strings.Repeat("abc", 5000))[:40],
 	} {
 		_, err := read(t, data)
