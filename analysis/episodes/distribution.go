@@ -130,25 +130,13 @@ func curve(km stats.Survival) []Point {
 }
 
 // MarshalJSONTo writes missing values as null.
-func (e Estimate) MarshalJSONTo(out *jsontext.Encoder) error {
-	type fields Estimate
-	return number.Encode(out, fields(e))
+func (d Distribution) MarshalJSONTo(out *jsontext.Encoder) error {
+	type fields Distribution
+	return number.Encode(out, fields(d))
 }
 
 // UnmarshalJSONFrom reads what MarshalJSONTo writes.
-func (e *Estimate) UnmarshalJSONFrom(in *jsontext.Decoder) error {
-	type fields Estimate
-	return number.Decode(in, (*fields)(e))
-}
-
-// MarshalJSONTo writes missing values as null.
-func (p Point) MarshalJSONTo(out *jsontext.Encoder) error {
-	type fields Point
-	return number.Encode(out, fields(p))
-}
-
-// UnmarshalJSONFrom reads what MarshalJSONTo writes.
-func (p *Point) UnmarshalJSONFrom(in *jsontext.Decoder) error {
-	type fields Point
-	return number.Decode(in, (*fields)(p))
+func (d *Distribution) UnmarshalJSONFrom(in *jsontext.Decoder) error {
+	type fields Distribution
+	return number.Decode(in, (*fields)(d))
 }

@@ -1,7 +1,6 @@
 package availability
 
 import (
-	"encoding/json/jsontext"
 	"time"
 
 	"nines/analysis/internal/downtime"
@@ -58,16 +57,4 @@ func (t *trial) loadOf(kind bench.Kind, cutoff time.Duration) KindOut {
 		IntervalAvailability: t.intervalAvailability(ops), UserUptime: userUptime(t.stretches(t.Requests.Where(ofKind), cutoff), t.LeadIn.End)}
 	k.Downtime = equivalentDowntime(k.SuccessRatio, t.LoadEnd()-t.LeadIn.End)
 	return k
-}
-
-// MarshalJSONTo writes missing values as null.
-func (k KindOut) MarshalJSONTo(out *jsontext.Encoder) error {
-	type fields KindOut
-	return number.Encode(out, fields(k))
-}
-
-// UnmarshalJSONFrom reads what MarshalJSONTo writes.
-func (k *KindOut) UnmarshalJSONFrom(in *jsontext.Decoder) error {
-	type fields KindOut
-	return number.Decode(in, (*fields)(k))
 }

@@ -1,12 +1,14 @@
 package availability
 
 import (
-	"encoding/json"
+	"bytes"
+	"encoding/json/jsontext"
 	"math"
 	"testing"
 	"time"
 
 	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
@@ -37,13 +39,14 @@ func TestLoadByKind(t *testing.T) {
 	if s.IntervalAvailability != 0.75 || s.UserUptime < 0.87 || s.SuccessRatio != 0.875 {
 		t.Errorf("all: %v %v %v", s.IntervalAvailability, s.UserUptime, s.SuccessRatio)
 	}
-	b, err := json.Marshal(KindOut{Kind: "read", SuccessRatio: math.NaN(), UserUptime: 0.5, IntervalAvailability: math.NaN()})
+	var b bytes.Buffer
+	err := number.Encode(jsontext.NewEncoder(&b), KindOut{Kind: "read", SuccessRatio: math.NaN(), UserUptime: 0.5, IntervalAvailability: math.NaN()})
 	var back KindOut
 	if err == nil {
-		err = json.Unmarshal(b, &back)
+		err = number.Decode(jsontext.NewDecoder(bytes.NewReader(b.Bytes())), &back)
 	}
 	if err != nil || back.Kind != "read" || back.SuccessRatio == back.SuccessRatio || back.UserUptime != 0.5 {
-		t.Errorf("%s: %+v, %v", b, back, err)
+		t.Errorf("%s: %+v, %v", &b, back, err)
 	}
 }
 

@@ -1,7 +1,6 @@
 package downtime
 
 import (
-	"encoding/json/jsontext"
 	"math"
 	"time"
 
@@ -79,16 +78,4 @@ func independent(bins []float64) float64 {
 		return n
 	}
 	return float64(len(bins))
-}
-
-// MarshalJSONTo writes missing values as null.
-func (l Lasting) MarshalJSONTo(out *jsontext.Encoder) error {
-	type fields Lasting
-	return number.Encode(out, fields(l))
-}
-
-// UnmarshalJSONFrom reads what MarshalJSONTo writes.
-func (l *Lasting) UnmarshalJSONFrom(in *jsontext.Decoder) error {
-	type fields Lasting
-	return number.Decode(in, (*fields)(l))
 }

@@ -26,23 +26,12 @@ var (
 	}))
 )
 
-// Encode writes a struct whose float64 fields may be NaN or +Inf. It keeps the encoder's other options.
+// Encode writes a struct whose float64 fields, at any depth, may be NaN or +Inf. So only a type that is written on its
+// own needs methods that call it. It keeps the encoder's other options.
 func Encode(out *jsontext.Encoder, v any) error { return json.MarshalEncode(out, v, encodeMissing) }
 
 // Decode reads what [Encode] writes.
 func Decode(in *jsontext.Decoder, v any) error { return json.UnmarshalDecode(in, v, decodeMissing) }
-
-// MarshalJSONTo writes missing values as null.
-func (r Range) MarshalJSONTo(out *jsontext.Encoder) error {
-	type fields Range
-	return Encode(out, fields(r))
-}
-
-// UnmarshalJSONFrom reads what MarshalJSONTo writes.
-func (r *Range) UnmarshalJSONFrom(in *jsontext.Decoder) error {
-	type fields Range
-	return Decode(in, (*fields)(r))
-}
 
 // MarshalJSON writes +Inf as the string "inf" and NaN as null.
 func (m MS) MarshalJSON() ([]byte, error) {

@@ -2,8 +2,10 @@ package number
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"fmt"
 	"math"
+	"strings"
 	"testing"
 	"time"
 
@@ -29,12 +31,14 @@ func TestMSAsJSON(t *testing.T) {
 }
 
 func TestRangeAsJSON(t *testing.T) {
-	text, err := json.Marshal(Range{Mean: 0.5, Lo: math.NaN(), Hi: 1})
-	if want := `{"mean":0.5,"lo":null,"hi":1}`; err != nil || string(text) != want {
+	var out strings.Builder
+	err := Encode(jsontext.NewEncoder(&out), Range{Mean: 0.5, Lo: math.NaN(), Hi: 1})
+	text := strings.TrimSpace(out.String())
+	if want := `{"mean":0.5,"lo":null,"hi":1}`; err != nil || text != want {
 		t.Fatalf("got %s (%v), want %s", text, err, want)
 	}
 	var back Range
-	if err := json.Unmarshal(text, &back); err != nil || back.Mean != 0.5 || !math.IsNaN(back.Lo) || back.Hi != 1 {
+	if err := Decode(jsontext.NewDecoder(strings.NewReader(text)), &back); err != nil || back.Mean != 0.5 || !math.IsNaN(back.Lo) || back.Hi != 1 {
 		t.Errorf("%s is read as %+v (%v)", text, back, err)
 	}
 }

@@ -1,7 +1,6 @@
 package speed
 
 import (
-	"encoding/json/jsontext"
 	"math"
 	"time"
 
@@ -87,28 +86,4 @@ func (t *trial) servers() *Servers {
 	spent := t.spent()
 	cpu := number.Ratio(float64(spent.ServerCPU)/float64(time.Microsecond), float64(spent.Requests))
 	return &Servers{CPU: cpu, Memory: float64(u.Servers.Memory) / 1e6}
-}
-
-// MarshalJSONTo writes missing values as null.
-func (s Servers) MarshalJSONTo(out *jsontext.Encoder) error {
-	type fields Servers
-	return number.Encode(out, fields(s))
-}
-
-// UnmarshalJSONFrom reads what MarshalJSONTo writes.
-func (s *Servers) UnmarshalJSONFrom(in *jsontext.Decoder) error {
-	type fields Servers
-	return number.Decode(in, (*fields)(s))
-}
-
-// MarshalJSONTo writes missing values as null.
-func (p PerOp) MarshalJSONTo(out *jsontext.Encoder) error {
-	type fields PerOp
-	return number.Encode(out, fields(p))
-}
-
-// UnmarshalJSONFrom reads what MarshalJSONTo writes.
-func (p *PerOp) UnmarshalJSONFrom(in *jsontext.Decoder) error {
-	type fields PerOp
-	return number.Decode(in, (*fields)(p))
 }
