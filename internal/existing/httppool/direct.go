@@ -19,6 +19,7 @@ import (
 // A directConn is an HTTP/1.1 connection without TLS, on which the caller's goroutine writes the request and
 // reads the response. [http.ClientConn] passes each request to a writing and a reading goroutine, and to wake
 // them costs more CPU time than to format and parse the messages. BenchmarkRequest compares the two.
+// The client of fasthttp needs no such goroutines, but it reads nothing until it has written the whole request.
 //
 // It carries one request at a time. Only Reserve, Err and Close may be called concurrently with that.
 type directConn struct {
