@@ -188,7 +188,9 @@ func TestFlagsInDocs(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := 0
-	for name, text := range pages(t, repository) {
+	texts := pages(t, repository)
+	delete(texts, "docs/upgrading.md") // it names the flags that are gone
+	for name, text := range texts {
 		for _, m := range regexp.MustCompile("`--([a-z0-9-]+)").FindAllStringSubmatch(text, -1) {
 			if n++; !known[m[1]] {
 				t.Errorf("%s names --%s, which no command has", name, m[1])

@@ -20,7 +20,7 @@ func TestResultsOfADeletedScenarioOpen(t *testing.T) {
 	dir := filepath.Join(unpackRelease(t, "3258aaef-scenarios"), "pinned")
 	same := filepath.Join(unpackRelease(t, "3258aaef-scenarios"), "pinned")
 	rerun := []string{"run", "quickstart", "--systems", "etcdraft", "--time", "virtual", "--rate", "50", "--set", "probes.rate=20",
-		"--baseline", dir, "--threshold", "write_downtime < baseline + 50%", "--out", filepath.Join(t.TempDir(), "again")}
+		"--repeat", "4", "--baseline", dir, "--threshold", "write_downtime < baseline + 50%", "--out", filepath.Join(t.TempDir(), "again")}
 	for _, args := range [][]string{{"compare", dir, same}, {"project", dir, "--years", "10"}, rerun, {"report", dir}} {
 		if out, errs, code := nines(t, args...); code == exit.Usage || code == exit.Internal || strings.Contains(out+errs, "ncomplete") {
 			t.Errorf("%s: exit code %d:\n%s%s", args[0], code, out, errs)

@@ -151,6 +151,9 @@ func TestGoNamesInDocsExist(t *testing.T) {
 	mention := regexp.MustCompile("`(([a-z]+)\\.[A-Z][a-z]\\w*)")
 	found := 0
 	for _, d := range documents(t) {
+		if d.name == "docs/upgrading.md" { // it names what is gone
+			continue
+		}
 		for _, m := range mention.FindAllStringSubmatch(d.text, -1) {
 			if !declared[m[2]] || m[2] == "raft" { // the docs mean the libraries of that name
 				continue
