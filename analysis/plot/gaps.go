@@ -25,7 +25,7 @@ func Gaps(all []analysis.Summary) Chart {
 		Name: "gaps", Title: "Downtime and lost writes under each fault",
 		Caption: "In a full outage, no request succeeded on any node. Write downtime is the total time in which no write succeeded, " +
 			"counting a write that was later lost as failed. Bars are medians, and whiskers show the resolution. " +
-			"An arrow or a + marks a lower bound. Lost writes are totals, and are stated only if some may have been lost.",
+			"An arrow or a + marks a lower bound. Lost writes are totals, and are stated where they were counted.",
 		Basis:  gapsBasis(rows, systems),
 		Alt:    gapsAlt(rows),
 		keys:   func(Format) []legendEntry { return gapKeys(rows) },
@@ -74,8 +74,9 @@ func (b gapBar) label() string { return b.prefix + outageText(b.Value) }
 type gapRow struct {
 	heading string
 	System
-	bars []gapBar
-	note string // the lost writes, or why there are no bars
+	bars     []gapBar
+	note     string // the lost writes, or why there are no bars
+	alarming bool   // writes were lost, or may have been
 }
 
 func gapRows(all []analysis.Summary) (rows []gapRow) {
@@ -103,7 +104,8 @@ func gapRowOf(s injectedSystem) gapRow {
 		row.bars = append(row.bars, gapBar{allWrites, writes})
 		status = max(status, writes.Validity.Status)
 	}
-	if lost := s.in.Value(metric.LostWrites.Metric()); lost.Estimate > 0 || lost.Censored {
+	if lost := s.in.Value(metric.LostWrites.Metric()); lost.Present() {
+		row.alarming = lost.Estimate > 0 || lost.Censored
 		row.note = fmt.Sprintf("lost writes: %.0f of %.0f", lost.Estimate, lost.Base)
 		if lost.Censored { // some could not be read back
 			row.note = fmt.Sprintf("lost writes: ≥ %.0f", lost.Estimate)
@@ -168,9 +170,9 @@ func (r gapRow) draw(c draw.Canvas, f Format, x func(float64) vg.Length) {
 		b.draw(c, f, r.tint(), x, y)
 		y -= f.length(gapLine)
 	}
-	style := textStyle(alarm, f.Text, font.WeightBold)
-	if r.bars == nil {
-		style = valueStyle(f)
+	style := valueStyle(f)
+	if r.alarming {
+		style = textStyle(alarm, f.Text, font.WeightBold)
 	}
 	drawText(c, style, vg.Point{X: c.Min.X + f.length(0.5), Y: y - f.length(0.35)}, r.note)
 }
