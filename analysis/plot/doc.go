@@ -10,7 +10,7 @@
 // Okabe and Ito (Color Universal Design, 2008), which suits all common colour vision deficiencies.
 //
 // Charts never drop unfavourable data. Failed requests appear in a lane above the axis, peaks beyond the
-// axis are labelled with their height, and unreliable trials are marked (see [MarkOf]).
+// axis are labelled with their height, and unreliable trials are marked.
 //
 // This package is an implementation detail of nines.
 package plot

@@ -11,7 +11,7 @@ import (
 )
 
 func faultCellText(c view.FaultCell) string {
-	return faultgrid.Seconds(c) + string(markOf(c.Status()))
+	return faultgrid.Seconds(c) + c.Status().Mark()
 }
 
 func faultCellStyle(f Format, c view.FaultCell) text.Style {

@@ -113,8 +113,8 @@ func subheadings(c view.FaultColumn) []string {
 func faultMapNotes(t *view.FaultTable) []string {
 	notes := append(faultgrid.Losses(t), faultgrid.Caveats(t)...)
 	for _, c := range faultgrid.Cells(t) {
-		mark := markOf(c.Status())
-		if note := string(mark) + " " + mark.Note() + "."; mark != MarkNone && !slices.Contains(notes, note) {
+		status := c.Status()
+		if note := status.Mark() + " " + status.Note() + "."; status != view.Valid && !slices.Contains(notes, note) {
 			notes = append(notes, note)
 		}
 	}

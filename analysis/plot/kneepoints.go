@@ -17,16 +17,11 @@ type kneeCurve struct {
 }
 
 type kneePoint struct {
-	load     float64 // number of sessions, or offered rate
-	x        float64 // achieved throughput, in op/s
-	p50, p99 float64 // in ms; +Inf if the percentile falls among failed requests
-	invalid  bool    // no trial at this load was usable
-	mark     Mark    // the most severe warning mark among the trials at this load
-}
-
-// PointMark returns the footnote symbol that flags a problem with one trial of a saturation search.
-func PointMark(s saturation.Standing) Mark {
-	return markOf(view.StatusOfPoint(s))
+	load     float64     // number of sessions, or offered rate
+	x        float64     // achieved throughput, in op/s
+	p50, p99 float64     // in ms; +Inf if the percentile falls among failed requests
+	invalid  bool        // no trial at this load was usable
+	mark     view.Status // the most severe warning mark among the trials at this load
 }
 
 func kneeCurves(r saturation.Report) []kneeCurve {
@@ -34,7 +29,7 @@ func kneeCurves(r saturation.Report) []kneeCurve {
 	for i, y := range r.Systems {
 		c := kneeCurve{Name: y.Name, Index: i, hue: i}
 		for _, p := range y.Closed {
-			c.closed = append(c.closed, kneePoint{load: float64(p.Sessions), x: p.Throughput, p50: float64(p.P50), p99: float64(p.P99), mark: PointMark(p.Standing)})
+			c.closed = append(c.closed, kneePoint{load: float64(p.Sessions), x: p.Throughput, p50: float64(p.P50), p99: float64(p.P99), mark: view.StatusOfPoint(p.Standing)})
 		}
 		c.open = openPoints(y.Open)
 		if at := slices.IndexFunc(c.open, func(p kneePoint) bool { return p.load == y.Knee.Rate }); at >= 0 && y.Knee.Found() {
@@ -46,14 +41,14 @@ func kneeCurves(r saturation.Report) []kneeCurve {
 }
 
 // kneeTrials returns the mark of every trial.
-func kneeTrials(r saturation.Report) []Mark {
-	var marks []Mark
+func kneeTrials(r saturation.Report) []view.Status {
+	var marks []view.Status
 	for _, y := range r.Systems {
 		for _, c := range y.Closed {
-			marks = append(marks, PointMark(c.Standing))
+			marks = append(marks, view.StatusOfPoint(c.Standing))
 		}
 		for _, o := range y.Open {
-			marks = append(marks, PointMark(o.Standing))
+			marks = append(marks, view.StatusOfPoint(o.Standing))
 		}
 	}
 	return marks
@@ -63,7 +58,7 @@ func kneeTrials(r saturation.Report) []Mark {
 func kneeMarks(r saturation.Report) string {
 	marks := kneeTrials(r)
 	var b strings.Builder
-	for _, m := range marksBySeverity[1:] {
+	for m := view.Unverified; m <= view.Violated; m++ {
 		n := 0
 		for _, of := range marks {
 			if of == m {
@@ -71,7 +66,7 @@ func kneeMarks(r saturation.Report) string {
 			}
 		}
 		if n > 0 {
-			fmt.Fprintf(&b, " %s (%d of %d trials): %s.", m, n, len(marks), m.Note())
+			fmt.Fprintf(&b, " %s (%d of %d trials): %s.", m.Mark(), n, len(marks), m.Note())
 		}
 	}
 	return b.String()
@@ -79,7 +74,7 @@ func kneeMarks(r saturation.Report) string {
 
 func openPoints(trials []saturation.Open) (points []kneePoint) {
 	for _, p := range view.RatePoints(trials) {
-		points = append(points, kneePoint{load: p.Rate, x: p.Throughput, p50: p.P50, p99: p.P99, invalid: p.Unusable, mark: markOf(p.Status)})
+		points = append(points, kneePoint{load: p.Rate, x: p.Throughput, p50: p.P50, p99: p.P99, invalid: p.Unusable, mark: p.Status})
 	}
 	return points
 }

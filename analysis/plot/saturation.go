@@ -117,14 +117,14 @@ func kneeAlt(curves []kneeCurve) string {
 			if i > 0 {
 				b.WriteByte(',')
 			}
-			fmt.Fprintf(&b, " %s op/s of %s p50 %s p99 %s%s", formatCount(math.Round(p.x)), formatCount(p.load), Time(analysis.MS(p.p50)), Time(analysis.MS(p.p99)), p.mark.suffix())
+			fmt.Fprintf(&b, " %s op/s of %s p50 %s p99 %s%s", formatCount(math.Round(p.x)), formatCount(p.load), Time(analysis.MS(p.p50)), Time(analysis.MS(p.p99)), statusSuffix(p.mark))
 			if c.knee == &c.open[i] {
 				b.WriteString(" (the knee)")
 			}
 		}
 		if len(c.closed) > 0 {
 			last := c.closed[len(c.closed)-1]
-			fmt.Fprintf(&b, "; in a closed loop up to %s op/s with %.0f sessions%s", formatCount(math.Round(last.x)), last.load, last.mark.suffix())
+			fmt.Fprintf(&b, "; in a closed loop up to %s op/s with %.0f sessions%s", formatCount(math.Round(last.x)), last.load, statusSuffix(last.mark))
 		}
 		b.WriteByte('.')
 	}

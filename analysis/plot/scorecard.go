@@ -23,7 +23,7 @@ func Scorecard(scores []view.Score) (charts []Chart) {
 	for i, system := range scoredSystems(scores) {
 		s := &scores[i]
 		if s.Verdict == analysis.VerdictIllegal {
-			system.merged = MarkIllegal
+			system = system.marked(view.Violated)
 		}
 		if c := scoreCurveOf(system, s); len(c.points) > 0 && s.Commit {
 			curves[1] = append(curves[1], c)

@@ -39,7 +39,7 @@ func scorePointOf(system System, s *view.Score) (scorePoint, bool) {
 	if down.Lo > 0 && finite(down.Hi) {
 		p.from.Y, p.to.Y = down.Lo, down.Hi
 	}
-	if word := max(down.Validity.Status, s.Throughput.Validity.Status).Word(); word != "" && system.Mark() == MarkNone {
+	if word := max(down.Validity.Status, s.Throughput.Validity.Status).Word(); word != "" && system.worstStatus() == view.Valid {
 		p.text += " (" + word + ")"
 	}
 	switch {

@@ -73,7 +73,7 @@ func newSweepChart(all []analysis.Summary, w *sweep.Sweep) *sweepChart {
 			c.lines = append(c.lines, line)
 		}
 		line := c.lineOf(s)
-		line.merged = Worse(line.merged, markOf(v.Validity.Status))
+		line.status = max(line.status, v.Validity.Status)
 	})
 	return c
 }
@@ -106,9 +106,9 @@ func (c *sweepChart) keys() []legendEntry {
 	if c.has(func(v view.Value) bool { return v.Present() && v.Censored }) {
 		keys = append(keys, legendEntry{"lower bound", func(c draw.Canvas) { upArrow(c, c.Center().X, c.Min.Y, muted) }})
 	}
-	for _, mark := range marksBySeverity[1:] {
-		if c.has(func(v view.Value) bool { return markOf(v.Validity.Status) == mark }) {
-			keys = append(keys, legendEntry{string(mark) + " " + mark.Word(), func(draw.Canvas) {}})
+	for status := view.Unverified; status <= view.Violated; status++ {
+		if c.has(func(v view.Value) bool { return v.Validity.Status == status }) {
+			keys = append(keys, legendEntry{status.Mark() + " " + status.Word(), func(draw.Canvas) {}})
 		}
 	}
 	return keys
@@ -169,7 +169,7 @@ func (c *sweepChart) alt() string {
 }
 
 func sweepText(v view.Value) string {
-	format, mark := formatOf(v.Unit), string(markOf(v.Validity.Status))
+	format, mark := formatOf(v.Unit), v.Validity.Status.Mark()
 	switch {
 	case !v.Present():
 		return "no value"

@@ -141,9 +141,7 @@ func (c *sweepChart) plotSeries(f Format, s sweep.Series, measure int, xs map[sw
 			if v.Censored || math.IsInf(v.Under(), 1) {
 				upArrow(canvas, at.X, at.Y+4, system.tint())
 			}
-			if mark := markOf(v.Validity.Status); mark != MarkNone {
-				drawText(canvas, textStyle(ink, f.Text, font.WeightNormal), at.Add(vg.Point{X: 4, Y: 3}), string(mark))
-			}
+			drawText(canvas, textStyle(ink, f.Text, font.WeightNormal), at.Add(vg.Point{X: 4, Y: 3}), v.Validity.Status.Mark())
 		}
 	}
 }

@@ -17,9 +17,9 @@ type System struct {
 	Index  int // position among the run's systems, which determines the glyph
 	Trials []*analysis.Summary
 
-	hue    int  // palette index, shared by all matrix cells of the same system
-	merged Mark // the most severe mark of the matrix cells that were merged into the system
-	judged bool // merged is the mark of the values that are drawn, and overrides those of the trials
+	hue    int         // palette index, shared by all matrix cells of the same system
+	status view.Status // that of the values that are drawn
+	judged bool        // status is set, and overrides that of the trials
 }
 
 // BaseName returns a trial's system label without the values that a matrix added.
@@ -102,106 +102,39 @@ func (s System) behind(id metric.ID) System {
 // marked returns the system with the mark of a value, instead of the mark of its trials.
 func (s System) marked(status view.Status) System {
 	s.judged = true
-	s.merged = markOf(status)
+	s.status = status
 	return s
-}
-
-// Trusted returns the trials whose results can be relied on, or all trials if there are none.
-func (s System) Trusted() []*analysis.Summary {
-	var ok []*analysis.Summary
-	for _, t := range s.Trials {
-		if MarkOf(t).Trusted() {
-			ok = append(ok, t)
-		}
-	}
-	if len(ok) == 0 {
-		return s.Trials
-	}
-	return ok
 }
 
 // Typical returns the trial whose longest full outage is the median of those that the tables use, or the lower of
 // the two middle ones. Ties, as between trials without probes, are broken by p99 response time.
 func (s System) Typical() *analysis.Summary { return s.model().Typical() }
 
-// A Mark is a footnote symbol that flags a problem with a trial's results.
-type Mark string
-
-// The marks are printed after a name or a value. [Mark.Note] explains them.
-const (
-	MarkNone       Mark = ""
-	MarkInvalid    Mark = "†"
-	MarkIllegal    Mark = "‡"
-	MarkUnverified Mark = "§"
-)
-
-// MarkOf returns the most severe mark that applies to a trial.
-func MarkOf(s *analysis.Summary) Mark { return markOf(view.StatusOf(s)) }
-
-func markOf(s view.Status) Mark {
-	return map[view.Status]Mark{view.Unverified: MarkUnverified, view.Invalid: MarkInvalid, view.Violated: MarkIllegal}[s]
-}
-
-// Trusted reports whether a result that is flagged with this mark can still be relied on.
-func (m Mark) Trusted() bool { return m == MarkNone || m == MarkUnverified }
-
-// Word returns a one-word name for the mark.
-func (m Mark) Word() string {
-	switch m {
-	case MarkInvalid:
-		return "invalid"
-	case MarkIllegal:
-		return "violation"
-	case MarkUnverified:
-		return "inconclusive"
-	}
-	return ""
-}
-
-// Note returns the footnote text that explains the mark.
-func (m Mark) Note() string {
-	switch m {
-	case MarkInvalid:
-		return "Unreliable: a flaw in the measurement could have changed this value"
-	case MarkIllegal:
-		return "The trial had a consistency violation, so do not compare its performance"
-	case MarkUnverified:
-		return "The trial's consistency checks were inconclusive"
-	}
-	return ""
-}
-
-// Mark returns the most severe mark among the trials that [System.Trusted] returns. A curve over
-// matrix cells has the most severe mark of its points.
-func (s System) Mark() Mark {
+// worstStatus returns the status of the values that are drawn or, if there is none, the worst of the trials that can be
+// relied on. If no trial can, it is the worst of all.
+func (s System) worstStatus() view.Status {
 	if s.judged {
-		return s.merged
+		return s.status
 	}
-	worst := s.merged
-	for _, t := range s.Trusted() {
-		worst = Worse(worst, MarkOf(t))
+	var all, reliable []view.Status
+	for _, t := range s.Trials {
+		status := view.StatusOf(t)
+		if all = append(all, status); status < view.Invalid {
+			reliable = append(reliable, status)
+		}
 	}
-	return worst
+	if reliable != nil {
+		all = reliable
+	}
+	return slices.Max(append(all, view.Valid))
 }
 
-// marksBySeverity lists the marks from the least severe to the most.
-var marksBySeverity = []Mark{MarkNone, MarkUnverified, MarkInvalid, MarkIllegal}
+// label returns the system's name, followed by its status unless that is valid.
+func (s System) label() string { return sanitize(s.Name) + statusSuffix(s.worstStatus()) }
 
-// Worse returns the more severe of two marks.
-func Worse(a, b Mark) Mark {
-	if slices.Index(marksBySeverity, b) > slices.Index(marksBySeverity, a) {
-		return b
-	}
-	return a
-}
-
-// label returns the system's name, followed by its mark's word if it has one.
-func (s System) label() string { return sanitize(s.Name) + s.Mark().suffix() }
-
-// suffix returns the mark's word in parentheses, for appending to a label.
-func (m Mark) suffix() string {
-	if m == MarkNone {
+func statusSuffix(s view.Status) string {
+	if s == view.Valid {
 		return ""
 	}
-	return " (" + m.Word() + ")"
+	return " (" + s.Word() + ")"
 }

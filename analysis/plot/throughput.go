@@ -197,7 +197,7 @@ func trialNote(s System, t *analysis.Summary) string {
 	if len(s.Trials) > 1 {
 		note += fmt.Sprintf(" This is %srepeat %d of %d, which had the median longest outage.", partOf(t), t.Facts.Repeat, view.CountTrials(s.Trials))
 	}
-	if m := MarkOf(t); m != MarkNone {
+	if m := view.StatusOf(t); m != view.Valid {
 		note += fmt.Sprintf(" %s.", m.Note())
 	}
 	return note

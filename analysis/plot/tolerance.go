@@ -58,19 +58,19 @@ func toleranceTrials(all []analysis.Summary) string {
 
 // A panelGrid selects which cells of each row are drawn, and the number of the first column.
 type panelGrid struct {
-	pairs     func(ToleranceRow) []Pair
+	pairs     func(view.ToleranceRow) []view.Pair
 	first     int
 	staircase bool // the guaranteed cells come first in each half row, so one stepped line bounds them
 }
 
 var (
-	killedGrid = panelGrid{func(r ToleranceRow) []Pair { return r.Killed }, 0, true}
-	splitGrid  = panelGrid{func(r ToleranceRow) []Pair { return r.Split }, 1, false}
+	killedGrid = panelGrid{func(r view.ToleranceRow) []view.Pair { return r.Killed }, 0, true}
+	splitGrid  = panelGrid{func(r view.ToleranceRow) []view.Pair { return r.Split }, 1, false}
 )
 
 // rows returns the rows that have cells. A single node, for example, cannot be partitioned.
-func (g panelGrid) rows(m ToleranceMap) []ToleranceRow {
-	return slices.DeleteFunc(slices.Clone(m.Rows), func(r ToleranceRow) bool { return len(g.pairs(r)) == 0 })
+func (g panelGrid) rows(m ToleranceMap) []view.ToleranceRow {
+	return slices.DeleteFunc(slices.Clone(m.Rows), func(r view.ToleranceRow) bool { return len(g.pairs(r)) == 0 })
 }
 
 func (g panelGrid) columns(m ToleranceMap) (n int) {
@@ -133,8 +133,8 @@ func (g panelGrid) panel(dc draw.Canvas, f Format, m ToleranceMap, at vg.Point) 
 		}
 	}
 	if g.staircase {
-		drawStaircase(dc, side, corner, rows, stroke(muted, 1, 1.1, 3, 2), func(r ToleranceRow, _ int) int { return (r.Nodes-1)/2 + 1 })
-		drawStaircase(dc, side, corner, rows, stroke(ink, 1, 1.8), func(r ToleranceRow, half int) int { return guaranteedCells(r.Killed, half) })
+		drawStaircase(dc, side, corner, rows, stroke(muted, 1, 1.1, 3, 2), func(r view.ToleranceRow, _ int) int { return (r.Nodes-1)/2 + 1 })
+		drawStaircase(dc, side, corner, rows, stroke(ink, 1, 1.8), func(r view.ToleranceRow, half int) int { return guaranteedCells(r.Killed, half) })
 		return
 	}
 	for i, r := range rows {
@@ -144,9 +144,9 @@ func (g panelGrid) panel(dc draw.Canvas, f Format, m ToleranceMap, at vg.Point) 
 
 // guaranteedCells returns the number of leading cells of a half row in which the protocol guarantees
 // both reads and writes.
-func guaranteedCells(pairs []Pair, half int) int {
+func guaranteedCells(pairs []view.Pair, half int) int {
 	for k, p := range pairs {
-		if s := view.Half(p, half); s != nil && s.Theory != BothServed && s.Theory != NotJudged {
+		if s := view.Half(p, half); s != nil && s.Theory != view.BothServed && s.Theory != view.NotJudged {
 			return k
 		}
 	}
@@ -154,7 +154,7 @@ func guaranteedCells(pairs []Pair, half int) int {
 }
 
 // drawStaircase draws a stepped line down the rows, at the column that end returns for each half row.
-func drawStaircase(dc draw.Canvas, side vg.Length, corner vg.Point, rows []ToleranceRow, style draw.LineStyle, end func(r ToleranceRow, half int) int) {
+func drawStaircase(dc draw.Canvas, side vg.Length, corner vg.Point, rows []view.ToleranceRow, style draw.LineStyle, end func(r view.ToleranceRow, half int) int) {
 	var pts []vg.Point
 	for i, r := range rows {
 		for half := range 2 {
@@ -168,11 +168,11 @@ func drawStaircase(dc draw.Canvas, side vg.Length, corner vg.Point, rows []Toler
 
 // drawGuaranteeChanges draws a line between adjacent cells if full availability is guaranteed in only
 // one of them.
-func drawGuaranteeChanges(dc draw.Canvas, side vg.Length, corner vg.Point, pairs []Pair) {
+func drawGuaranteeChanges(dc draw.Canvas, side vg.Length, corner vg.Point, pairs []view.Pair) {
 	for k := 1; k < len(pairs); k++ {
 		for half := range 2 {
 			a, b := view.Half(pairs[k-1], half), view.Half(pairs[k], half)
-			if a != nil && b != nil && (a.Theory == BothServed) != (b.Theory == BothServed) {
+			if a != nil && b != nil && (a.Theory == view.BothServed) != (b.Theory == view.BothServed) {
 				x, y := corner.X+side*vg.Length(k), corner.Y-side*vg.Length(half)/2
 				dc.StrokeLine2(stroke(ink, 1, 1.8), x, y, x, y-side/2)
 			}
@@ -182,7 +182,7 @@ func drawGuaranteeChanges(dc draw.Canvas, side vg.Length, corner vg.Point, pairs
 
 // drawPair draws the cell with its upper left corner at the given point. The cell is undivided if its halves
 // are equal or one is nil.
-func drawPair(dc draw.Canvas, f Format, p Pair, at vg.Point, side vg.Length) {
+func drawPair(dc draw.Canvas, f Format, p view.Pair, at vg.Point, side vg.Length) {
 	whole := p[0] == nil || p[1] == nil || *p[0] == *p[1]
 	switch {
 	case p[0] == nil && p[1] == nil:

@@ -7,12 +7,13 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/tolerance"
+	"nines/analysis/internal/view"
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
 )
 
 // formatPairs formats one row of a map as text.
-func formatPairs(pairs []plot.Pair) string {
+func formatPairs(pairs []view.Pair) string {
 	var words []string
 	for _, p := range pairs {
 		words = append(words, p.String())

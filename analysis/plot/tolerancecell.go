@@ -9,7 +9,7 @@ import (
 )
 
 // drawStanding draws which requests succeeded under a fault, as a cell or half a cell of a fault tolerance map.
-func drawStanding(dc draw.Canvas, s *Standing, area vg.Rectangle, size vg.Length) {
+func drawStanding(dc draw.Canvas, s *view.Standing, area vg.Rectangle, size vg.Length) {
 	fill, alpha, on := standingColors(s)
 	if alpha > 0 {
 		dc.SetColor(fill.alpha(alpha))
@@ -30,15 +30,15 @@ func drawStanding(dc draw.Canvas, s *Standing, area vg.Rectangle, size vg.Length
 
 // standingColors returns the fill and text colours of a cell. Full availability is dark, partial availability is
 // lighter and none is blank, so the map is also readable in greyscale.
-func standingColors(s *Standing) (fill tint, alpha float64, on tint) {
+func standingColors(s *view.Standing) (fill tint, alpha float64, on tint) {
 	switch s.Says {
-	case BothServed:
+	case view.BothServed:
 		return palette[0], 1, paper
-	case ReadsServed, WritesServed:
+	case view.ReadsServed, view.WritesServed:
 		return palette[1], 0.45, ink
-	case NoneServed, NotJudged:
+	case view.NoneServed, view.NotJudged:
 		return paper, 0, muted
-	case MixedServed:
+	case view.MixedServed:
 		return band, 0.3, ink
 	}
 	return palette[4], 0.55, ink // the cell shows the percentage of keys served
@@ -49,7 +49,7 @@ func standingKeys(maps []ToleranceMap) []legendEntry {
 	seen := map[string]bool{}
 	for _, m := range maps {
 		for _, r := range m.Rows {
-			for _, p := range append(append([]Pair(nil), r.Killed...), r.Split...) {
+			for _, p := range append(append([]view.Pair(nil), r.Killed...), r.Split...) {
 				for _, s := range p {
 					if s != nil {
 						seen[standingClass(s)] = true
@@ -60,8 +60,8 @@ func standingKeys(maps []ToleranceMap) []legendEntry {
 	}
 	var keys []legendEntry
 	for _, k := range []struct{ says, label string }{
-		{BothServed, "reads and writes"}, {ReadsServed, "reads only"}, {WritesServed, "writes only"}, {partServed, "percent of the keys"},
-		{NoneServed, "nothing"}, {MixedServed, "inconsistent"}, {NotJudged, "not evaluated"},
+		{view.BothServed, "reads and writes"}, {view.ReadsServed, "reads only"}, {view.WritesServed, "writes only"}, {partServed, "percent of the keys"},
+		{view.NoneServed, "nothing"}, {view.MixedServed, "inconsistent"}, {view.NotJudged, "not evaluated"},
 	} {
 		if seen[k.says] {
 			keys = append(keys, legendEntry{k.label, func(c draw.Canvas) {
@@ -69,7 +69,7 @@ func standingKeys(maps []ToleranceMap) []legendEntry {
 				if says == partServed {
 					says = "67"
 				}
-				s := Standing{Says: says, Agrees: true}
+				s := view.Standing{Says: says, Agrees: true}
 				area := c.Rectangle
 				area.Min.Y, area.Max.Y = area.Min.Y-1, area.Max.Y+1
 				drawStanding(c, &s, area, (c.Max.Y-c.Min.Y)*0.95)
@@ -82,9 +82,9 @@ func standingKeys(maps []ToleranceMap) []legendEntry {
 // partServed is the legend class of all cells that show a percentage.
 const partServed = "%"
 
-func standingClass(s *Standing) string {
+func standingClass(s *view.Standing) string {
 	switch s.Says {
-	case BothServed, ReadsServed, WritesServed, NoneServed, MixedServed, NotJudged:
+	case view.BothServed, view.ReadsServed, view.WritesServed, view.NoneServed, view.MixedServed, view.NotJudged:
 		return s.Says
 	}
 	return partServed

@@ -60,7 +60,7 @@ func TestFaultChartAgreesWithTheTable(t *testing.T) {
 			mustSay(t, svg, ">"+cell.Main+strings.Trim(cell.Tail, "!~#^° abc")+"<")
 		}
 	}
-	mustSay(t, svg, plot.MarkIllegal.Note())
+	mustSay(t, svg, view.Violated.Note())
 }
 
 func TestHeatMapCellHasOneNumber(t *testing.T) {

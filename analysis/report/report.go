@@ -4,7 +4,7 @@
 // searches, projections, calibrations and claims.
 //
 // Systems appear in the order of the summaries, so pass them in the order of the scenario. Values
-// from trials that cannot be relied on carry a mark, which a note explains: see [plot.Mark]. The
+// from trials that cannot be relied on carry a mark, which a note explains. The
 // HTML page is one file that needs no network and can be read without scripts.
 //
 // Wording and layout may change between versions. Programs should read summary.csv and the JSON

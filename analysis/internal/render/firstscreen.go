@@ -181,4 +181,4 @@ func overviewOf(trials []trialView, of int) *overview {
 }
 
 // Mark is the mark of a trial whose results cannot be relied on.
-func (v trialView) Mark() plot.Mark { return marks[view.StatusOf(v.trial)] }
+func (v trialView) Mark() string { return view.StatusOf(v.trial).Mark() }

@@ -27,7 +27,7 @@ func heatText(h *section.Heat) Text {
 }
 
 func heatMarks(h *section.Heat) string {
-	return faultgrid.Marks(h.FaultCell) + string(marks[h.Status()]) + coverage(h.Outage)
+	return faultgrid.Marks(h.FaultCell) + h.Status().Mark() + coverage(h.Outage)
 }
 
 // An htmlHeat is a cell of a heat map.
@@ -52,7 +52,7 @@ func heatOf(h *section.Heat, system string) *htmlHeat {
 	return &htmlHeat{
 		System:      system,
 		Heat:        h,
-		Text:        faultgrid.Seconds(h.FaultCell) + string(marks[h.Status()]),
+		Text:        faultgrid.Seconds(h.FaultCell) + h.Status().Mark(),
 		Class:       strings.Join(classes, " "),
 		Description: oneLine(system + ", " + h.Fault + ": " + describeHeat(h) + "."),
 	}
@@ -89,8 +89,8 @@ func describeHeat(h *section.Heat) string {
 	}
 	if h.Good.Present() {
 		good := "Good requests during the fault: " + faultgrid.Good(h.FaultCell)
-		if mark := marks[h.Good.Validity.Status]; mark != "" {
-			good += " (" + mark.Word() + ")"
+		if status := h.Good.Validity.Status; status != view.Valid {
+			good += " (" + status.Word() + ")"
 		}
 		sentences = append(sentences, good)
 	}
@@ -110,7 +110,7 @@ func describeHeat(h *section.Heat) string {
 		sentences = append(sentences, "Lost writes: "+Value(h.Lost))
 	}
 	if h.Status() != view.Valid {
-		sentences = append(sentences, marks[h.Status()].Note())
+		sentences = append(sentences, h.Status().Note())
 	}
 	return strings.Join(sentences, ". ")
 }

@@ -214,8 +214,8 @@ func (d *document) tables(tables ...section.Table) (all []htmlTable) {
 			var row htmlRow
 			for i, c := range cells {
 				cell := htmlCell{Key: i < t.Keys, Text: g.Rows[r][i].String(), Heat: heatOf(c.Heat, g.Headings[i])}
-				if mark := marks[statusOf(c)]; mark != "" {
-					cell.Flaw = mark.Note()
+				if status := statusOf(c); status != view.Valid {
+					cell.Flaw = status.Note()
 				}
 				var classes []string
 				if kind := t.Columns[i].Kind; cell.Key && kind != section.Name || !cell.Key && kind != section.Number { // Name keys and Number values need no class

@@ -14,7 +14,6 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
-	"nines/analysis/plot"
 	"nines/internal/base/humanize"
 )
 
@@ -93,8 +92,6 @@ type formatter struct {
 	ranges    bool // the bounds of a value were written
 }
 
-var marks = map[view.Status]plot.Mark{view.Unverified: plot.MarkUnverified, view.Invalid: plot.MarkInvalid, view.Violated: plot.MarkIllegal}
-
 func statusOf(c section.Cell) view.Status {
 	switch {
 	case c.Heat != nil:
@@ -111,7 +108,7 @@ func (f *formatter) cell(c section.Cell) Text {
 	if c.Heat != nil {
 		return heatText(c.Heat)
 	}
-	t := Text{Main: oneLine(c.Text), Tail: string(marks[statusOf(c)]), Severity: c.Severity}
+	t := Text{Main: oneLine(c.Text), Tail: statusOf(c).Mark(), Severity: c.Severity}
 	if statusOf(c) >= view.Invalid {
 		t.Severity = view.Failure
 	}
@@ -337,7 +334,7 @@ func legend(cells []section.Cell) (notes []string) {
 	}
 	for _, status := range []view.Status{view.Violated, view.Invalid, view.Unverified} {
 		if slices.ContainsFunc(cells, func(c section.Cell) bool { return statusOf(c) == status }) {
-			notes = append(notes, string(marks[status])+" "+marks[status].Note()+".")
+			notes = append(notes, status.Mark()+" "+status.Note()+".")
 		}
 	}
 	return notes

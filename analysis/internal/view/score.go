@@ -267,8 +267,3 @@ func (s *Score) ViolationExpected() bool {
 		return !t.Facts.Guarantees.Design.Synchronous || !slices.ContainsFunc(t.Roles, wasCutOff)
 	})
 }
-
-// Word names a status other than [Valid], as scorecard.json and the labels of its charts do.
-func (s Status) Word() string {
-	return [...]string{Unverified: "inconclusive", Invalid: "invalid", Violated: "violation"}[s]
-}

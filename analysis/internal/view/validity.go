@@ -95,3 +95,22 @@ func (v *validitySum) add(other Validity) {
 		}
 	}
 }
+
+// Mark returns the footnote symbol that follows a name or a value, or "" for a valid one.
+func (s Status) Mark() string {
+	return [...]string{Unverified: "§", Invalid: "†", Violated: "‡"}[s]
+}
+
+// Note returns the footnote that explains the mark.
+func (s Status) Note() string {
+	return [...]string{
+		Unverified: "The trial's consistency checks were inconclusive",
+		Invalid:    "Unreliable: a flaw in the measurement could have changed this value",
+		Violated:   "The trial had a consistency violation, so do not compare its performance",
+	}[s]
+}
+
+// Word names a status other than [Valid], as scorecard.json and the labels of its charts do.
+func (s Status) Word() string {
+	return [...]string{Unverified: "inconclusive", Invalid: "invalid", Violated: "violation"}[s]
+}
