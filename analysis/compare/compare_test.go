@@ -82,7 +82,7 @@ func TestRuns(t *testing.T) {
 	if r.Says != Better {
 		t.Errorf("a higher throughput is %s", r.Says)
 	}
-	if f := float64(r.Percent.Value); f < 95 || f > 98 || !r.Percent.Sure() || r.Percent.Lo > r.Percent.Value || r.Percent.Hi < r.Percent.Value {
+	if f := float64(r.Percent.Value); f < 95 || f > 98 || !hasInterval(r.Percent) || r.Percent.Lo > r.Percent.Value || r.Percent.Hi < r.Percent.Value {
 		t.Errorf("in %%: %+v", r.Percent)
 	}
 	if r := find(t, &c.Pairs[0], "gap_max_ms"); r.Says != Nothing || r.Change.Value != 0 || r.Percent.Value != 0 || !math.IsNaN(float64(r.P)) {
@@ -117,7 +117,7 @@ func TestFewTrials(t *testing.T) {
 	for _, n := range []int{1, 3} {
 		c := compareRuns(t, run("old", "s", sequence(100, n)...), run("new", "s", sequence(200, n)...))
 		r := find(t, &c.Pairs[0], "throughput_ops_s")
-		if r.Change.Value != 100 || r.Change.Sure() || r.Percent.Sure() || !math.IsNaN(float64(r.P)) || !math.IsNaN(float64(r.Adjusted)) || r.Says != Nothing {
+		if r.Change.Value != 100 || hasInterval(r.Change) || hasInterval(r.Percent) || !math.IsNaN(float64(r.P)) || !math.IsNaN(float64(r.Adjusted)) || r.Says != Nothing {
 			t.Errorf("%d trials: %+v", n, r)
 		}
 		if c.Tests != 0 || c.Rows == 0 {
@@ -338,3 +338,5 @@ func TestSystemThatMissedAFaultIsNotCompared(t *testing.T) {
 		t.Errorf("%s: %+v", p.Name, p.Rows)
 	}
 }
+
+func hasInterval(c Change) bool { return !math.IsNaN(float64(c.Lo)) && !math.IsNaN(float64(c.Hi)) }

@@ -21,7 +21,6 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
-	"nines/analysis/stats"
 )
 
 // Level is the confidence level of all intervals.
@@ -122,13 +121,6 @@ type Change struct {
 	Value Number `json:"value"`
 	Lo    Number `json:"lo"`
 	Hi    Number `json:"hi"`
-}
-
-// Sure reports whether the change has a confidence interval.
-func (c Change) Sure() bool { return c.interval().Exists() }
-
-func (c Change) interval() stats.Interval {
-	return stats.Interval{Lo: float64(c.Lo), Hi: float64(c.Hi), Level: Level}
 }
 
 // A Number is a float64 that can always be encoded as JSON. NaN, which means that there is no value, is

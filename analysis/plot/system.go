@@ -47,18 +47,6 @@ func TintOf(all []analysis.Summary, t *analysis.Summary) string {
 // Systems groups summaries by system, in order of first appearance. Each matrix cell is a separate
 // system.
 func Systems(all []analysis.Summary) []System {
-	return grouped(all, func(s *analysis.Summary) string { return s.Facts.System })
-}
-
-// WholeSystems is like [Systems], but merges the matrix cells that differ only in their faults or fault
-// lengths.
-func WholeSystems(all []analysis.Summary) []System {
-	return grouped(all, func(s *analysis.Summary) string {
-		return analysis.LabelWithout(&s.Facts, analysis.ScheduleAxes(&s.Facts)...)
-	})
-}
-
-func grouped(all []analysis.Summary, by func(*analysis.Summary) string) []System {
 	var systems []System
 	at, hues := map[string]int{}, map[string]int{}
 	for i := range all {
@@ -66,7 +54,7 @@ func grouped(all []analysis.Summary, by func(*analysis.Summary) string) []System
 		if _, ok := hues[base]; !ok {
 			hues[base] = len(hues)
 		}
-		name := by(&all[i])
+		name := all[i].Facts.System
 		j, ok := at[name]
 		if !ok {
 			j = len(systems)
