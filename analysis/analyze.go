@@ -267,5 +267,4 @@ func (s *Summary) setValidity(r validity.Result) {
 	for i, impacts := range r.ByFault {
 		s.Episodes[i].Impacts = impacts
 	}
-	s.InvalidMetrics = s.invalidMetrics()
 }

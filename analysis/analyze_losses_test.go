@@ -50,8 +50,8 @@ func TestLostWrites(t *testing.T) {
 	if e.For != 0 {
 		t.Errorf("it was to last %v ms, and nobody said so", e.For)
 	}
-	if r := Row(&s); r.WritesKept != 1085 || r.WritesLost != 215 || r.ReadsMissed != 215 {
-		t.Errorf("the row has %+v", r)
+	if w := s.Writes; w.Acknowledged != 1085+215 || w.Unread != 0 || w.Lost != 215 || w.Missed != 215 {
+		t.Errorf("the trial has %+v", w)
 	}
 
 	in.Facts.Guarantees = results.Guarantees{Reads: "local", Durability: "all"}
@@ -59,7 +59,7 @@ func TestLostWrites(t *testing.T) {
 		t.Errorf("who promised to keep them: %s, %+v", s.Verdict, s.Checks)
 	}
 	in.Facts.Once = false
-	if s := Analyze(in, Options{}); s.Writes != nil || s.Episodes[0].Writes != nil || Row(&s).WritesLost != -1 {
+	if s := Analyze(in, Options{}); s.Writes != nil || s.Episodes[0].Writes != nil {
 		t.Error("writes were counted although keys were written again and again")
 	}
 	in.Facts.Once, in.Facts.Probing = true, true // there is no other load
@@ -95,8 +95,8 @@ func TestWritesThatOnlyALaggingNodeLacks(t *testing.T) {
 				t.Errorf("%s: verdict %s and %+v, want %s and %v", name, got.Verdict, *w, c.verdict, c.want)
 			}
 		}
-		if r := Row(&got); r.WritesLost != c.want[0] || r.WritesLostUpper != 300 {
-			t.Errorf("%s: the row has %d to %d lost writes", name, r.WritesLost, r.WritesLostUpper)
+		if w := got.Writes; w.Lost != c.want[0] || w.Lost+w.Unread != 300 {
+			t.Errorf("%s: the trial has %d to %d lost writes", name, w.Lost, w.Lost+w.Unread)
 		}
 		if down := got.Episodes[0].OutWrites.Total; (down > 0) != (c.want[0] > 0) {
 			t.Errorf("%s: write downtime is %v ms", name, down)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/internal/validity"
@@ -20,14 +21,16 @@ func batched(interval time.Duration) Input {
 	return in
 }
 
-// Ordinary pauses are no downtime, but they are in its upper bound in every output.
+// Ordinary pauses are no downtime, but they are in its upper bound.
 func TestOrdinaryPauses(t *testing.T) {
 	for interval, warns := range map[time.Duration]bool{100 * msec: false, 500 * msec: true} {
 		in := batched(interval)
 		in.Faults = []bench.Interval{{Fault: "f", Start: 5 * time.Second, HealFrom: 6 * time.Second, End: 6 * time.Second}}
 		s := Analyze(in, Options{})
-		row, pause := Row(&s), float64(number.Millis(interval))
-		if row.GapTotal != 0 || row.GapFloor != 3*pause-10 || row.GapMaxUpper != pause || row.GapTotalUpper < 19_000 || row.GapTotalUpper > 20_000 {
+		pause := number.Millis(interval)
+		hidden, _ := downtime.HiddenIn(s.Gaps.Uncounted, 0, number.Inf())
+		_, longest, _ := downtime.LongestBounds(&s.Gaps)
+		if s.Gaps.Total != 0 || s.Gaps.Floor != 3*pause-10 || max(longest, s.Gaps.NoiseFloor) != pause || hidden < 19_000 || hidden > 20_000 {
 			t.Errorf("batches every %v: %+v", interval, s.Gaps)
 		}
 		if len(s.Gaps.Uncounted) != 2 {
@@ -54,11 +57,15 @@ func TestLateProbes(t *testing.T) {
 		s.Done = s.Sent + msec
 	}
 	s := Analyze(in, Options{})
-	if row := Row(&s); math.Abs(row.GapTotal-10_000) > 40 || row.GapTotalUpper < 11_000 || row.GapTotalUpper > 11_100 {
+	hidden, _ := downtime.HiddenIn(s.Gaps.Uncounted, 0, number.Inf())
+	if upper := float64(s.Gaps.Total + hidden + s.Gaps.List[0].Upper - s.Gaps.List[0].Length); math.Abs(float64(s.Gaps.Total)-10_000) > 40 || upper < 11_000 || upper > 11_100 {
 		t.Errorf("want 10 s of downtime, and 1 s more in its upper bound: %+v", s.Gaps)
 	}
 	if e := s.Episodes[0]; e.Out.Total != 0 || e.Unobserved < 1000 || e.Unobserved > 1020 {
 		t.Errorf("the episode has the downtime %v and %v unobserved, want 0 and 1 s", e.Out.Total, e.Unobserved)
+	}
+	if unobserved := downtime.UnobservedIn(&s.Gaps, 0, number.Inf()); unobserved < 1000 {
+		t.Errorf("%v ms of the trial were not observed, want 1 s", unobserved)
 	}
 }
 
@@ -75,8 +82,8 @@ func TestMinOutage(t *testing.T) {
 	if g := s.Gaps; g.Count != 2 || g.Total != 1500 || g.Threshold != 400 || g.Shorter != 2 || g.ShorterTotal != 140 {
 		t.Errorf("%+v, want 2 outages of 1500 ms and 2 shorter gaps of 140 ms", g)
 	}
-	if row := Row(&s); row.Gaps != 2 || row.ReadGapTotal != row.GapTotal {
-		t.Errorf("summary.csv has %d gaps of %v ms, and %v ms for reads", row.Gaps, row.GapTotal, row.ReadGapTotal)
+	if reads := s.ByKind[0].Gaps; reads.Total != s.Gaps.Total {
+		t.Errorf("%v ms of downtime, and %v ms for reads", s.Gaps.Total, reads.Total)
 	}
 	for _, g := range s.Gates {
 		if g.Name == "gap threshold" {

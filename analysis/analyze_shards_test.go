@@ -54,7 +54,7 @@ func TestShardGroups(t *testing.T) {
 				t.Errorf("the router: %+v, want it up", r)
 			}
 			isOfCommit := func(c Check) bool { return c.Name == "atomic" || c.Name == "settled" }
-			if !math.IsNaN(float64(s.InDoubt.Max)) || Row(&s).InDoubtTxns != -1 || slices.ContainsFunc(s.Checks, isOfCommit) {
+			if !math.IsNaN(float64(s.InDoubt.Max)) || record.ReportsDoubt(&s.Facts) || slices.ContainsFunc(s.Checks, isOfCommit) {
 				t.Errorf("in doubt without transactions: %+v", s.InDoubt)
 			}
 		})
@@ -91,28 +91,10 @@ func TestShardsWithoutNodes(t *testing.T) {
 	c.Down = map[int][]record.Period{0: {recordtest.Sec(2, 4)}, 1: {recordtest.Sec(2, 4)}, 2: {recordtest.Sec(2, 4)}}
 	c.NoWrites = map[int][]record.Period{3: {recordtest.Sec(5, 8)}}
 	s := Analyze(c.Input(), Options{})
-	r := Row(&s)
-	wantAbout(t, "full", MS(r.GapTotal), 2000)
-	wantAbout(t, "writes", MS(r.WriteGapTotal), 3000)
+	wantAbout(t, "full", s.Gaps.Total, 2000)
+	wantAbout(t, "writes", s.ByKind[slices.IndexFunc(s.ByKind, func(k KindOut) bool { return k.Kind == "write" })].Gaps.Total, 3000)
 	if s.Changes != nil || s.ByNode[0].Gaps.Count+s.ByNode[1].Gaps.Count > 0 {
 		t.Errorf("leader changes %v, nodes %+v", s.Changes, s.ByNode)
-	}
-}
-
-func TestUpperBoundsHoldForEveryShard(t *testing.T) {
-	c := recordtest.Cluster{Shards: 2, Routed: true, Duration: 10 * time.Second}
-	c.Down = map[int][]record.Period{0: {recordtest.Sec(2, 5)}}
-	in := c.Input()
-	upper := func(in Input) results.Row { return Row(new(Analyze(in, Options{}))) }
-	wantAbout(t, "upper bound", MS(upper(in).WriteGapTotalUpper), 3000)
-
-	in.Facts.PartialView = "s3 has no probe key"
-	c.Down[1] = []record.Period{recordtest.Sec(9, 11)}
-	for name, in := range map[string]Input{"a shard was not probed": in, "another shard is still down": c.Input()} {
-		r := upper(in)
-		if !math.IsInf(r.GapTotalUpper, 1) || !math.IsInf(r.WriteGapTotalUpper, 1) || !math.IsInf(r.GapMaxUpper, 1) {
-			t.Errorf("%s: upper bounds %v, %v and %v, want none", name, r.GapTotalUpper, r.WriteGapTotalUpper, r.GapMaxUpper)
-		}
 	}
 }
 

@@ -262,8 +262,8 @@ func TestNoCPUInVirtualTime(t *testing.T) {
 	}
 	in.Facts.Virtual = true
 	s := Analyze(in, Options{})
-	if r := Row(&s); s.PerOp.CPU == s.PerOp.CPU || r.CPU == r.CPU || r.LagP99 == r.LagP99 {
-		t.Errorf("CPU %v, lag %v of a trial in virtual time, want none", r.CPU, r.LagP99)
+	if !math.IsNaN(s.PerOp.CPU) {
+		t.Errorf("CPU per operation %v in virtual time, want none", s.PerOp.CPU)
 	}
 }
 
@@ -274,7 +274,7 @@ func TestTransactionsInSummary(t *testing.T) {
 		c.Change(&in)
 		s := Analyze(in, Options{})
 		if s.Valid != (c.Violates == "") {
-			t.Errorf("%s: valid %v: %v", c.Name, s.Valid, reasons(&s))
+			t.Errorf("%s: valid %v: %v", c.Name, s.Valid, s.Gates)
 		}
 		var back Summary
 		if err := json.Unmarshal([]byte(encoded(t, s)), &back); err != nil || encoded(t, back) != encoded(t, s) {
@@ -308,12 +308,12 @@ func TestPartitioned(t *testing.T) {
 	if want := (downtime.InDoubt{Txns: 2, Max: 1000, Total: 2000, Locks: 2500}); s.Episodes[0].InDoubt != want {
 		t.Errorf("in the episode %+v, want %+v", s.Episodes[0].InDoubt, want)
 	}
-	if r := Row(&s); r.InDoubtMax != 1000 || r.InDoubtTxns != 3 {
-		t.Errorf("row %+v", r)
+	if s.InDoubt.Max != 1000 || s.InDoubt.Txns != 3 {
+		t.Errorf("in the trial %+v", s.InDoubt)
 	}
 	other := Analyze(recordtest.StallTrial(), Options{})
-	if r := Row(&other); !math.IsNaN(r.InDoubtMax) || r.InDoubtTxns != -1 {
-		t.Errorf("row of a replicated system %+v", r)
+	if !math.IsNaN(float64(other.InDoubt.Max)) {
+		t.Errorf("a replicated system was in doubt: %+v", other.InDoubt)
 	}
 	for name, c := range map[string]struct {
 		change func(*Input)

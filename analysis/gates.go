@@ -1,13 +1,16 @@
 package analysis
 
 import (
-	"math"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/speed"
 	"nines/analysis/internal/validity"
+	"nines/analysis/internal/verdict"
+	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -52,39 +55,32 @@ func (s *Summary) LostWrites() (n int) {
 	return n
 }
 
-// ChecksAffecting returns the validity checks that failed or warned and could have changed one value
-// of a metric by more than 10%. The value is invalid if one of them failed. The metric is named as
-// in summary.csv or episodes.json, and episode is nil for a value of the whole trial.
-func (s *Summary) ChecksAffecting(metric string, value float64, episode *Episode) []*Gate {
-	group, baseline := flaws.GroupOf(metric)
-	impacts := s.Impacts
-	switch {
-	case episode != nil:
-		impacts = episode.Impacts
-	case baseline:
-		impacts = s.Steady.Impacts
+// DescribeChecks lists the validity checks that meet a condition, each with what it saw.
+func (s *Summary) DescribeChecks(is func(Gate) bool) (all []string) {
+	for _, g := range s.Gates {
+		if is(g) {
+			all = append(all, g.Name+" ("+g.Saw+")")
+		}
 	}
-	return validity.Affecting(&s.Facts, s.Gates, impacts, group, value)
+	return all
 }
 
-func failed(g *Gate) bool { return !g.Pass }
-
-// invalidMetrics lists the columns of summary.csv whose values a failed check could have changed.
-func (s *Summary) invalidMetrics() (names []string) {
-	if s.Valid {
-		return nil
-	}
-	row, figures := Row(s), results.Figures()
-	for _, c := range results.Columns() {
-		group, _ := flaws.GroupOf(c.Name)
-		if group == flaws.All && !slices.ContainsFunc(figures, func(f results.Figure) bool { return f.Name == c.Name }) {
-			continue // the column is a setting or text, not a metric
+// WhyVerdict describes the consistency checks that were not ok.
+func (s *Summary) WhyVerdict() string {
+	if first, others := verdict.FirstIllegal(s.Checks); first != nil && trialkind.Of(&s.Facts).IsImported() {
+		why := fmt.Sprintf("%s %s: %s", first.Name, first.Verdict, first.Why)
+		if len(others) > 0 {
+			why += "; also violated: " + strings.Join(others, ", ")
 		}
-		if v := row.Value(c.Name); !math.IsNaN(v) && slices.ContainsFunc(s.ChecksAffecting(c.Name, v, nil), failed) {
-			names = append(names, c.Name)
+		return why
+	}
+	var out []string
+	for _, c := range s.Checks {
+		if c.Verdict != VerdictOK {
+			out = append(out, fmt.Sprintf("%s %s: %s", c.Name, c.Verdict, c.Why))
 		}
 	}
-	return names
+	return strings.Join(out, "; ")
 }
 
 // InvalidBeforeFaults returns the failed checks that invalidate the median latency, the p99 latency
@@ -96,10 +92,10 @@ func (s *Summary) InvalidBeforeFaults() (checks []*Gate) {
 		return nil
 	}
 	latency := speed.OfSuccessful(&s.Steady.Response)
-	affecting := slices.Concat(
-		s.ChecksAffecting("baseline_latency_p50_ms", float64(latency.P50), nil),
-		s.ChecksAffecting("baseline_latency_p99_ms", float64(latency.P99), nil),
-		s.ChecksAffecting("baseline_ops_s", s.Steady.Rate.Mean, nil))
+	on := func(group flaws.MetricGroup, value float64) []*Gate {
+		return validity.Affecting(&s.Facts, s.Gates, s.Steady.Impacts, group, value)
+	}
+	affecting := slices.Concat(on(flaws.P50, float64(latency.P50)), on(flaws.P99, float64(latency.P99)), on(flaws.Throughput, s.Steady.Rate.Mean))
 	for i := range s.Gates {
 		if g := &s.Gates[i]; !g.Pass && slices.Contains(affecting, g) {
 			checks = append(checks, g)

@@ -3,10 +3,13 @@ package analysis
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/recordtest"
+	"nines/analysis/internal/validity"
 	"nines/bench"
 	"nines/results"
 )
@@ -51,7 +54,27 @@ func names(checks []*Gate) (out []string) {
 	return out
 }
 
-func invalidates(checks []*Gate) bool { return slices.ContainsFunc(checks, failed) }
+func invalidates(checks []*Gate) bool {
+	return slices.ContainsFunc(checks, func(g *Gate) bool { return !g.Pass })
+}
+
+// checksAffecting returns the checks that affect a value, by the group that the catalogue declares for its metric.
+func checksAffecting(s *Summary, metric string, value float64, episode *Episode) []*Gate {
+	name, isBaseline := strings.CutPrefix(metric, "baseline_")
+	group := map[string]flaws.MetricGroup{
+		"latency_p50_ms": flaws.P50, "latency_p99_ms": flaws.P99, "throughput_ops_s": flaws.Throughput, "messages_per_op": flaws.Cost,
+		"full_downtime_ms": flaws.Downtime, "write_downtime_ms": flaws.Downtime, "gap_max_ms": flaws.Duration,
+		"goodput_recovery_ms": flaws.Recovery, "lost_writes": flaws.Record, "ungrouped": flaws.All,
+	}[name]
+	impacts := s.Impacts
+	switch {
+	case episode != nil:
+		impacts = episode.Impacts
+	case isBaseline:
+		impacts = s.Steady.Impacts
+	}
+	return validity.Affecting(&s.Facts, s.Gates, impacts, group, value)
+}
 
 func TestLateGeneratorInvalidatesOnlyWhatItCanChange(t *testing.T) {
 	for _, c := range []struct {
@@ -75,19 +98,15 @@ func TestLateGeneratorInvalidatesOnlyWhatItCanChange(t *testing.T) {
 		}{
 			{"baseline_latency_p99_ms", s.Steady.Response.P99, nil, false},
 			{"baseline_latency_p50_ms", s.Steady.Response.P50, nil, true},
-			{"baseline_ops_s", MS(s.Steady.Rate.Mean), nil, true},
+			{"baseline_throughput_ops_s", MS(s.Steady.Rate.Mean), nil, true},
 			{"gap_max_ms", s.Gaps.Max, nil, c.validDowntime},
-			{"out_ms", e.Out.Total, e, c.validDowntime},
+			{"full_downtime_ms", e.Out.Total, e, c.validDowntime},
 			{"lost_writes", 3, e, true},
-			{"a_metric_without_a_group", 1e9, nil, false},
+			{"ungrouped", 1e9, nil, false},
 		} {
-			if checks := stored.ChecksAffecting(m.metric, float64(m.value), m.episode); invalidates(checks) == m.valid {
+			if checks := checksAffecting(&stored, m.metric, float64(m.value), m.episode); invalidates(checks) == m.valid {
 				t.Errorf("outage of %v: %s = %v is affected by %q; want valid = %v", c.outage, m.metric, m.value, names(checks), m.valid)
 			}
-		}
-		columns := Row(&s).InvalidMetrics
-		if slices.Contains(columns, "gap_max_ms") == c.validDowntime || slices.Contains(columns, "throughput_ops_s") || slices.Contains(columns, "nodes") {
-			t.Errorf("outage of %v: invalid_metrics = %q", c.outage, columns)
 		}
 	}
 }
@@ -134,10 +153,10 @@ func TestMachineNoiseAffectsWhatItDelayed(t *testing.T) {
 		in.Facts.Usage = &results.Usage{Cores: 2, Machine: &c.noise}
 		s := Analyze(in, Options{})
 		wants(t, name, gateOf(t, s.Gates, GateNoise), warns)
-		if got := names(s.ChecksAffecting("baseline_latency_p99_ms", 1, nil)); slices.Contains(got, GateNoise) != c.latency {
+		if got := names(checksAffecting(&s, "baseline_latency_p99_ms", 1, nil)); slices.Contains(got, GateNoise) != c.latency {
 			t.Errorf("%s: the p99 is affected by %q", name, got)
 		}
-		if got := s.ChecksAffecting("write_downtime_ms", 2000, &s.Episodes[0]); got != nil {
+		if got := checksAffecting(&s, "write_downtime_ms", 2000, &s.Episodes[0]); got != nil {
 			t.Errorf("%s: a failover of 2 s is affected by %q", name, names(got))
 		}
 	}
@@ -155,7 +174,7 @@ func TestUnhealthyBaseline(t *testing.T) {
 		s := Analyze(in, Options{})
 		wants(t, "baseline", gateOf(t, s.Gates, "healthy baseline"), fails)
 		e := &s.Episodes[0]
-		if got := s.ChecksAffecting("out_ms", float64(e.Out.Total), e); invalidates(got) == valid || !invalidates(s.ChecksAffecting("back95_ms", 20_000, e)) {
+		if got := checksAffecting(&s, "full_downtime_ms", float64(e.Out.Total), e); invalidates(got) == valid || !invalidates(checksAffecting(&s, "goodput_recovery_ms", 20_000, e)) {
 			t.Errorf("1 in %d requests failed: the downtime is affected by %q; impacts %+v", every, names(got), e.Impacts)
 		}
 	}
@@ -163,7 +182,7 @@ func TestUnhealthyBaseline(t *testing.T) {
 
 func TestChecksWithoutScopeAffectEverything(t *testing.T) {
 	s := Summary{Gates: []Gate{{Name: GateLag}, {Name: GateFinished, Pass: true}}, Episodes: make([]Episode, 1)}
-	if got := names(s.ChecksAffecting("out_ms", 30_000, &s.Episodes[0])); !slices.Equal(got, []string{GateLag}) {
+	if got := names(checksAffecting(&s, "full_downtime_ms", 30_000, &s.Episodes[0])); !slices.Equal(got, []string{GateLag}) {
 		t.Errorf("affected by %q", got)
 	}
 }
@@ -198,12 +217,12 @@ func TestIneffectiveInjectionVoidsItsEpisode(t *testing.T) {
 			in.Faults = append(in.Faults, f)
 		}
 		s := Analyze(in, Options{})
-		checks := s.ChecksAffecting("out_ms", 0, &s.Episodes[0])
+		checks := checksAffecting(&s, "full_downtime_ms", 0, &s.Episodes[0])
 		if len(checks) != 1 {
 			t.Fatalf("%s: the episode is affected by %q", c.name, names(checks))
 		}
 		wants(t, c.name, *checks[0], c.want)
-		others := s.ChecksAffecting("out_ms", 0, &s.Episodes[c.n-1]) == nil && s.ChecksAffecting("baseline_latency_p99_ms", 1, nil) == nil
+		others := checksAffecting(&s, "full_downtime_ms", 0, &s.Episodes[c.n-1]) == nil && checksAffecting(&s, "baseline_latency_p99_ms", 1, nil) == nil
 		if s.Valid != (c.want == warns) || others != c.others || s.Voids(checks[0]) != c.others {
 			t.Errorf("%s: valid %v, other episodes valid %v, voided %v", c.name, s.Valid, others, s.Voids(checks[0]))
 		}
@@ -223,7 +242,7 @@ func TestSizeOfSlowStart(t *testing.T) {
 			for metric, want := range map[string]bool{
 				"latency_p99_ms": material, "messages_per_op": material, "throughput_ops_s": material && until > 1500*msec,
 			} {
-				if got := slices.ContainsFunc(s.ChecksAffecting(metric, 2, nil), func(g *Gate) bool { return g.Name == GateSteady }); got != want {
+				if got := slices.ContainsFunc(checksAffecting(&s, metric, 2, nil), func(g *Gate) bool { return g.Name == GateSteady }); got != want {
 					t.Errorf("%v times as slow until %v: %s is affected: %v, want %v", factor, until, metric, got, want)
 				}
 			}

@@ -127,8 +127,6 @@ type Summary struct {
 
 	// Impacts says which metrics of the whole trial the gates that failed or warned can affect.
 	Impacts []Impact `json:"impacts,omitempty"`
-	// InvalidMetrics are the columns of summary.csv that a failed gate could have changed.
-	InvalidMetrics []string `json:"invalid_metrics,omitempty"`
 }
 
 // Period is the length of the measured period without the lead-in, which is what a part adds to its trial.

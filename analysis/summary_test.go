@@ -21,15 +21,13 @@ func TestEdges(t *testing.T) {
 	for name, s := range analyzedEdges() {
 		t.Run(name, func(t *testing.T) {
 			if valid := name == "as it should be" || name == "n/a" || name == "fault after it"; s.Valid != valid {
-				t.Errorf("valid %v: %v", s.Valid, reasons(&s))
+				t.Errorf("valid %v: %v", s.Valid, s.Gates)
 			}
 			for _, g := range s.Gates {
 				if (g.Pass && !g.Warn) == (g.Do != "") || g.Saw == "" {
 					t.Errorf("gate %+v", g)
 				}
 			}
-			row := Row(&s)
-			row.Cells()
 		})
 	}
 	s := analyzedEdges()["all unknown"]

@@ -166,16 +166,20 @@ func TestThinnedTrialMatchesWholeTrial(t *testing.T) {
 		thin.Thinned.CheckShare != 1 {
 		t.Fatalf("%d operations were kept: %+v", len(part.Samples), thin.Thinned)
 	}
-	a, b := Row(&whole), Row(&thin)
+	a, b := &whole, &thin
+	worst := func(s *Summary, length time.Duration) float64 {
+		w, _ := WorstAt(s.Windows.Ops, length)
+		return w.Ratio
+	}
 	for _, x := range []struct {
 		metric    string
 		got, want float64
 		tolerance float64 // allowed relative error
 	}{
-		{"due", float64(b.Due), float64(a.Due), 0}, {"ok", float64(b.OK), float64(a.OK), 0}, {"rejected", float64(b.Rejected), float64(a.Rejected), 0},
+		{"due", float64(b.Counts.Due), float64(a.Counts.Due), 0}, {"ok", float64(b.Counts.OK), float64(a.Counts.OK), 0}, {"rejected", float64(b.Counts.Rejected), float64(a.Counts.Rejected), 0},
 		{"throughput", b.Throughput, a.Throughput, 0}, {"goodput", b.Goodput, a.Goodput, 0}, {"success", b.SuccessRatio, a.SuccessRatio, 0},
-		{"intervals", b.IntervalAvailability, a.IntervalAvailability, 0}, {"worst", b.Worst1s, a.Worst1s, 0}, {"worst 100 ms", b.Worst100ms, a.Worst100ms, 0},
-		{"gaps", float64(b.Gaps), float64(a.Gaps), 0}, {"gap", b.GapMax, a.GapMax, 0}, {"p50", b.ResponseP50, a.ResponseP50, 0.02},
+		{"intervals", b.IntervalAvailability, a.IntervalAvailability, 0}, {"worst", worst(b, time.Second), worst(a, time.Second), 0}, {"worst 100 ms", worst(b, 100*msec), worst(a, 100*msec), 0},
+		{"gaps", float64(b.Gaps.Count), float64(a.Gaps.Count), 0}, {"gap", float64(b.Gaps.Max), float64(a.Gaps.Max), 0}, {"p50", float64(b.Response.P50), float64(a.Response.P50), 0.02},
 		{"uptime", b.UserUptime, a.UserUptime, 0.01}, {"baseline", thin.Episodes[0].Baseline, whole.Episodes[0].Baseline, 0.03},
 		{"rate", thin.Steady.Rate.Mean, whole.Steady.Rate.Mean, 0.03}, {"downtime", float64(thin.Downtime), float64(whole.Downtime), 0},
 	} {
@@ -226,10 +230,13 @@ func TestLongLog(t *testing.T) {
 		t.Fatalf("%d samples in memory: %v", len(in.Samples), err)
 	}
 	s := Analyze(in, Options{})
-	row := Row(&s)
+	down := map[string]float64{}
+	for _, k := range s.ByKind {
+		down[k.Kind] = float64(k.Gaps.Total)
+	}
 	for name, c := range map[string][2]float64{
-		"full outage": {row.GapMax, 1000}, "reads": {row.ReadGapTotal, 1000}, "writes": {row.WriteGapTotal, 3000},
-		"failures": {float64(row.Unknown), 20_000}, "highest latency": {float64(s.Response.Successful.Max), 90},
+		"full outage": {float64(s.Gaps.Max), 1000}, "reads": {down["read"], 1000}, "writes": {down["write"], 3000},
+		"failures": {float64(s.Counts.Unknown), 20_000}, "highest latency": {float64(s.Response.Successful.Max), 90},
 	} {
 		if c[0] < c[1]-1 || c[0] > c[1]+1 {
 			t.Errorf("%s: %v, want %v", name, c[0], c[1])

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/report"
 	"nines/bench"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
@@ -63,7 +64,7 @@ func TestAnalyzeMetrics(t *testing.T) {
 	write(t, csv, tenOperations)
 	got := analyzed(t, exit.OK, csv, "--deadline", "50ms")
 	for name, want := range map[string]any{
-		"system": "ten", "verdict": "ok", "valid": true, "due": 10.0, "ok": 8.0, "rejected": 1.0, "unknown": 1.0, "dropped": 0.0, "good": 7.0,
+		"system": "ten", "verdict": "ok", "valid": true, "requests": 10.0, "ok": 8.0, "rejected": 1.0, "unknown": 1.0, "dropped": 0.0, "good": 7.0,
 		"period_ms": 1000.0, "throughput_ops_s": 8.0, "goodput_ops_s": 7.0, "success_ratio": 0.7, "interval_availability": 0.7,
 		"response_p50_ms": 10.0, "response_p99_ms": nil, "response_max_ms": "inf", "user_uptime": 6.0 / 8, "worst_100ms_ratio": 0.0,
 		"gaps": 0.0, "gap_floor_ms": 300.0, "gap_max_upper_ms": 295.0, "cpu_us_per_op": nil, "nodes": 2.0, "due_from": "recorded", "deadline_ms": 50.0,
@@ -72,13 +73,13 @@ func TestAnalyzeMetrics(t *testing.T) {
 			t.Errorf("%s is %v, want %v", name, got[name], want)
 		}
 	}
-	for _, c := range results.Columns() {
+	for _, c := range report.SummaryColumns() {
 		if _, ok := got[c.Name]; !ok {
 			t.Errorf("%s of summary.csv is not there", c.Name)
 		}
 	}
 	got = analyzed(t, exit.OK, csv, "--bin", "500ms", "--cutoff", "99ms", "--period", "500ms")
-	if got["due"] != 5.0 || got["interval_availability"] != 1.0 || got["user_uptime"] != nil || got["bin_ms"] != 500.0 {
+	if got["requests"] != 5.0 || got["interval_availability"] != 1.0 || got["user_uptime"] != nil || got["bin_ms"] != 500.0 {
 		t.Errorf("%v", got)
 	}
 	write(t, filepath.Join(dir, "faults.csv"), "fault,start_ms,end_ms,nodes\ncut(n1),500,800,n1\n")
@@ -176,7 +177,7 @@ func recordTrial(t *testing.T) (dir string, row map[string]any) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err := json.Marshal(analysis.Row(&sum))
+	b, err := json.Marshal(report.SummaryRow{Summary: &sum})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -141,7 +141,7 @@ func exportAndAnalyze(t *testing.T, messages *golden.Messages, dir string, sum *
 		if format == history.EDN { // EDN omits dropped operations, and the export says so
 			c.Due, c.Dropped = c.Due-c.Dropped, 0
 		}
-		counts := fmt.Sprint(got["due"], got["ok"], got["rejected"], got["unknown"], got["dropped"], got["good"], got["verdict"])
+		counts := fmt.Sprint(got["requests"], got["ok"], got["rejected"], got["unknown"], got["dropped"], got["good"], got["verdict"])
 		if want := fmt.Sprint(c.Due, c.OK, c.Rejected, c.Unknown, c.Dropped, c.Good, sum.Verdict); counts != want {
 			t.Errorf("%s: %s; want %s", format, counts, want)
 		}

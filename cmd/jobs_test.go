@@ -96,13 +96,11 @@ func failovers(b *testing.B, jobs string, repeat int) (downtimes map[string][]fl
 		b.Fatal(err)
 	}
 	all := run.Summaries
-	measures := episodes.Measures()
-	writes := measures[slices.IndexFunc(measures, func(m episodes.Measure) bool { return m.Full() == "out_writes_ms" })]
 	downtimes = map[string][]float64{}
 	for _, s := range all {
 		for _, o := range episodes.Observe([]analysis.Summary{s}) {
 			if system := s.Facts.System; s.NoEvidence() == "" && o.Bit {
-				downtimes[system] = append(downtimes[system], writes.Of(&o.Observation).Value/1000)
+				downtimes[system] = append(downtimes[system], o.Value("write_downtime_ms").Value/1000)
 				slices.Sort(downtimes[system])
 				perHour += 1 / hours
 			}

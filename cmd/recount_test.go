@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,14 +39,14 @@ func TestRecountScript(t *testing.T) {
 		if _, err := fmt.Sscanf(string(out), "write downtime: %f ms\ngood requests: %d of %d", &downtime, &good, &due); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
-		row := analysis.Row(&s)
+		writes := s.ByKind[slices.IndexFunc(s.ByKind, func(k analysis.KindOut) bool { return k.Kind == "write" })].Gaps
 		count := 0
 		for _, e := range s.Episodes {
 			count += e.OutWrites.Count
 		}
 		within := 2 * float64(s.Gaps.Resolution) * float64(count)
-		if math.Abs(downtime-row.WriteGapTotal) > within || good != s.Counts.Good || due != s.Counts.Due {
-			t.Errorf("%s: the report has %.0f ms and %d of %d, but the script prints\n%s", fields, row.WriteGapTotal, s.Counts.Good, s.Counts.Due, out)
+		if math.Abs(downtime-float64(writes.Total)) > within || good != s.Counts.Good || due != s.Counts.Due {
+			t.Errorf("%s: the report has %.0f ms and %d of %d, but the script prints\n%s", fields, float64(writes.Total), s.Counts.Good, s.Counts.Due, out)
 		}
 	}
 }

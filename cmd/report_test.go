@@ -25,14 +25,14 @@ func TestReportAgain(t *testing.T) {
 	exitsWith(t, exit.OK, "run", "steady", "--systems", "single", "--time", "virtual", "--duration", "70s", "--rate", "50", "--seed", "4", "--out", dir,
 		"--set", "faults=[{at: 5s, every: 10s, jitter: 1s, for: 2s, fault: kill(leader)}]")
 	first := derivedFiles(t, dir)
-	set, err := episodes.Read(filepath.Join(dir, results.EpisodesFile))
-	if err != nil {
+	var set episodes.Set
+	if err := results.ReadJSON(filepath.Join(dir, results.EpisodesFile), "set of episodes", &set); err != nil {
 		t.Fatal(err)
 	}
-	if len(set.Groups) != 1 || set.Groups[0].Out.N != 7 || set.Groups[0].Out.Some.Count != 7 || set.Groups[0].For != 2000 || !set.Groups[0].Virtual {
+	if len(set.Groups) != 1 || set.Groups[0].Downtime().N != 7 || set.Groups[0].Downtime().Some.Count != 7 || set.Groups[0].For != 2000 || !set.Groups[0].Virtual {
 		t.Fatalf("%+v: want 7 episodes of 2 s, all with an outage", set.Groups)
 	}
-	if m := set.Groups[0].Out.Median.Value; m < 1990 || m > 2500 {
+	if m := set.Groups[0].Downtime().Median.Value; m < 1990 || m > 2500 {
 		t.Errorf("the median outage is %v ms, want 1990 to 2500, because the only node was down for 2 s", m)
 	}
 

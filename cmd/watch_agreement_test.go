@@ -60,7 +60,7 @@ func watchGivesOneAnswer(t *testing.T) *watchRecord {
 	check := func(when string) {
 		count := float64(len(rows))
 		for column, want := range map[string]struct{ value, rounding float64 }{
-			"gaps": {count, 0}, "gap_max_ms": {longest, 0.51}, "gap_total_ms": {total, 0.51 * count}, "read_gap_total_ms": {total, 0.51 * count},
+			"gaps": {count, 0}, "gap_max_ms": {longest, 0.51}, "gap_total_ms": {total, 0.51 * count}, "read_downtime_ms": {total, 0.51 * count},
 		} {
 			if got := readColumn(t, filepath.Join(p.dir, results.SummaryFile), column); len(got) != 1 || math.Abs(got[0]-want.value) > want.rounding {
 				t.Errorf("%s, summary.csv has %s = %v, want %v", when, column, got, want.value)

@@ -46,7 +46,7 @@ func TestWatchLost(t *testing.T) {
 
 	// A write that was applied without an acknowledgment is not lost. Normally there is none.
 	unknown := len(slices.DeleteFunc(r.probes(bench.Write, r.whole()), func(s bench.Sample) bool { return s.Outcome != bench.Unknown }))
-	lost := int(readColumn(t, filepath.Join(p.dir, results.SummaryFile), "writes_lost")[0])
+	lost := int(readColumn(t, filepath.Join(p.dir, results.SummaryFile), "lost_writes")[0])
 	if lost > want || lost < want-unknown {
 		t.Errorf("%d lost writes are reported, want the %d keys that only the old master had (%d writes have an unknown outcome)", lost, want, unknown)
 	}

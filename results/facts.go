@@ -1,6 +1,6 @@
 // Package results reads and writes the results directory of a run.
 //
-// The directory holds a [Manifest], summary.csv (one [Row] per trial) and one subdirectory per trial
+// The directory holds a [Manifest], summary.csv (one row per trial) and one subdirectory per trial
 // with its [Facts], samples, faults and events. Use [Open] and [ReadTrial] to read a run, and [Create]
 // and [Run.Begin] to record one. Files are written atomically and carry a schema version.
 package results

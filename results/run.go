@@ -64,9 +64,6 @@ func Create(dir string, m Manifest) (*Run, error) {
 		return nil, err
 	}
 	m.Schema = Schema
-	if m.Columns == nil {
-		m.Columns = Columns()
-	}
 	r := &Run{dir: escapeLeadingDash(dir), manifest: m}
 	return r, r.save()
 }

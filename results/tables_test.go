@@ -1,13 +1,11 @@
 package results
 
 import (
-	"encoding/csv"
 	"io"
 	"math"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,57 +15,6 @@ import (
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
 )
-
-// TestSummaryColumns pins the order that scripts rely on.
-func TestSummaryColumns(t *testing.T) {
-	want := strings.Split("trial,system,repeat,nodes,host,valid,invalid_reasons,verdict,due,ok,rejected,unknown,dropped,"+
-		"throughput_ops_s,goodput_ops_s,response_p50_ms,response_p99_ms,response_p999_ms,response_max_ms,service_p50_ms,service_p99_ms,lag_p99_ms,"+
-		"success_ratio,interval_availability,user_uptime,gaps,gap_total_ms,gap_max_ms,slo_outage_total_ms,slo_outage_max_ms,cpu_us_per_op,messages_per_op,bytes_per_op,syncs_per_op", ",")
-	path := filepath.Join(t.TempDir(), SummaryFile)
-	row := Row{
-		Trial: "a-1", System: "a", Repeat: 1, Nodes: 3, Host: "inproc", InvalidReasons: []string{"one, with a comma", "two"}, Verdict: "ok",
-		Due: 1, OK: 2, Rejected: 3, Unknown: 4, Dropped: 5, Throughput: 6, Goodput: 7,
-		ResponseP50: 8.5, ResponseP99: 9, ResponseP999: math.NaN(), ResponseMax: math.Inf(1), ServiceP50: 11, ServiceP99: 12, LagP99: 13,
-		SuccessRatio: 0.999, IntervalAvailability: 0.5, UserUptime: 0.25, Gaps: -1, GapTotal: math.NaN(), GapMax: 14, SLOTotal: 15, SLOMax: 16,
-		CPU: 17, Messages: 18, Bytes: 19, Syncs: 20,
-	}
-	if err := WriteSummary(path, []Row{row, row}); err != nil {
-		t.Fatal(err)
-	}
-	f, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	lines, err := csv.NewReader(f).ReadAll()
-	if err != nil || len(lines) != 3 {
-		t.Fatalf("%d lines: %v", len(lines), err)
-	}
-	if !slices.Equal(lines[0][:len(want)], want) {
-		t.Errorf("columns %v, want %v", lines[0], want)
-	}
-	cells := strings.Split("a-1|a|1|3|inproc|false|one, with a comma; two|ok|1|2|3|4|5|6|7|8.5|9||inf|11|12|13|0.999|0.5|0.25|||14|15|16|17|18|19|20", "|")
-	if !slices.Equal(lines[1][:len(cells)], cells) {
-		t.Errorf("cells %v, want %v", lines[1], cells)
-	}
-	for i, c := range Columns() {
-		if c.Name != lines[0][i] || c.Doc == "" {
-			t.Errorf("column %d is %+v", i, c)
-		}
-	}
-}
-
-// A spreadsheet does not evaluate any name as a formula.
-func TestNoFormulas(t *testing.T) {
-	path := filepath.Join(t.TempDir(), SummaryFile)
-	if err := WriteSummary(path, []Row{{Trial: "-new", System: "=1+1", Gaps: -1, GapTotal: -2.5}}); err != nil {
-		t.Fatal(err)
-	}
-	b, err := os.ReadFile(path)
-	if err != nil || !strings.Contains(string(b), "\n'-new,'=1+1,") || !strings.Contains(string(b), ",-2.5,") {
-		t.Errorf("%v:\n%s", err, b)
-	}
-}
 
 // TestBench parses the file with benchstat's own reader.
 func TestBench(t *testing.T) {

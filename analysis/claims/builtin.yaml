@@ -102,8 +102,8 @@ claims:
           faults:
             - {at: 5s, for: 3s, fault: kill(leader), episodes: 100, recover: 10s, rest: 500ms}
         holds:
-          - median(out(etcdraft)) < 90% of median(out(paxos))
-          - median(out(hashiraft)) < 90% of median(out(paxos))
+          - median(full_downtime(etcdraft)) < 90% of median(full_downtime(paxos))
+          - median(full_downtime(hashiraft)) < 90% of median(full_downtime(paxos))
       - statement: With five nodes, Paxos survives two failures and Raft survives three.
         scenario: *crashes
         holds:
@@ -147,7 +147,7 @@ claims:
           probes: {rate: 10}
         holds: median(response_p50(3pc)) < median(response_p50(2pc))
       - statement: When the coordinator dies for 4 s, participants are in doubt for a shorter time with 3PC.
-        holds: median(in_doubt(3pc, fault=at(voted, kill(coordinator)))) < median(in_doubt(2pc, fault=at(voted, kill(coordinator))))
+        holds: median(in_doubt_max(3pc, fault=at(voted, kill(coordinator)))) < median(in_doubt_max(2pc, fault=at(voted, kill(coordinator))))
       - statement: As a result, at least 5% more transactions succeed.
         holds: median(success_ratio(3pc, fault=at(voted, kill(coordinator)))) > 105% of median(success_ratio(2pc, fault=at(voted, kill(coordinator))))
 
@@ -245,4 +245,4 @@ claims:
           probes: {rate: 20}
           faults:
             - {at: 5s, for: 3s, fault: kill(leader), episodes: 200, recover: 10s, rest: 500ms}
-        holds: median(out(snapshot_every=100)) < 90% of median(out(snapshot_every=1000000))
+        holds: median(full_downtime(snapshot_every=100)) < 90% of median(full_downtime(snapshot_every=1000000))

@@ -40,7 +40,7 @@ func TestParse(t *testing.T) {
     holds: gap_max < 5s
   - claim: a and b
     parts:
-      - {statement: a, scenario: *cluster, holds: [out < 5s, verdict = ok]}
+      - {statement: a, scenario: *cluster, holds: [full_downtime < 5s, verdict = ok]}
       - {statement: b, scenario: perseus-2018, holds: outcome(paxos) = recovered}
       - {statement: c, scenario: {name: mine, systems: [paxos], repeat: 9}, holds: gap_max < 1s}
 `
@@ -59,7 +59,7 @@ func TestParse(t *testing.T) {
 	}
 	want := []string{
 		"our failover takes under 5 s: [gap_max < 5s] in mine",
-		"a: [out < 5s verdict = ok] in mine", "b: [outcome(paxos) = recovered] in perseus-2018", "c: [gap_max < 1s] in mine-2",
+		"a: [full_downtime < 5s verdict = ok] in mine", "b: [outcome(paxos) = recovered] in perseus-2018", "c: [gap_max < 1s] in mine-2",
 		"mine 6 times", "perseus-2018 1 times", "mine-2 9 times",
 	}
 	if !slices.Equal(got, want) {

@@ -23,7 +23,7 @@ func noisyRun(dir string, random *rand.Rand, trials int, slower analysis.MS) Run
 // Each set of default metrics finds every difference that it finds when it is tested alone.
 func TestDefaultsKeepTheirPower(t *testing.T) {
 	var wholeTrials Chosen
-	for _, name := range []string{"throughput", "response_p50", "response_p99", "success_ratio", "slo_outage_total", "cpu_per_op"} {
+	for _, name := range []string{"throughput", "response_p50", "response_p99", "success_ratio", "slo_outage", "cpu_per_op"} {
 		m, err := FindMetric(name)
 		if err != nil {
 			t.Fatal(err)

@@ -20,6 +20,7 @@ import (
 func trial(system string, repeat int, throughput float64) analysis.Summary {
 	return analysis.Summary{
 		Schema: results.Schema, Valid: true, Verdict: analysis.VerdictOK, Throughput: throughput, Goodput: throughput,
+		Gaps: analysis.Outages{Measured: true}, SLO: analysis.Outages{Measured: true},
 		Facts: results.Facts{Trial: fmt.Sprintf("%s-%d", system, repeat), System: system, Repeat: repeat, Nodes: []string{"n1"}, Rate: 100, Workload: "x"},
 	}
 }

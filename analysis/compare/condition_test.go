@@ -2,7 +2,6 @@ package compare
 
 import (
 	"math"
-	"slices"
 	"testing"
 
 	"nines/analysis"
@@ -10,32 +9,15 @@ import (
 	"nines/analysis/threshold"
 	"nines/internal/test/golden"
 	"nines/internal/test/messagetest"
-	"nines/results"
 )
 
-// The comparable metrics begin with the columns of a results.Row, in their released order.
-func TestMetricsAreTheColumns(t *testing.T) {
-	others := []string{"trial", "system", "repeat", "nodes", "host", "valid", "invalid_reasons", "verdict", "due",
-		"resolution_ms", "adapter", "reads", "durability", "why_verdict", "time", "success_lo", "success_hi", "warnings",
-		"read_gap_total_ms", "read_slo_outage_total_ms", "write_gap_total_ms", "write_slo_outage_total_ms", "worst_60s_ratio",
-		"worst_1s_user_uptime", "worst_10s_user_uptime", "worst_60s_user_uptime", "baseline_ops_s", "weak_percentiles", "writes_kept", "invalid_metrics",
-		"gap_total_upper_ms", "gap_max_upper_ms", "read_gap_total_upper_ms", "write_gap_total_upper_ms", "gap_floor_ms", "writes_lost_upper"}
-	var columns, metrics []string
-	for _, c := range results.Columns() {
-		if !slices.Contains(others, c.Name) {
-			columns = append(columns, c.Name)
-		}
-	}
+func TestMetricsAreFoundByName(t *testing.T) {
 	for _, m := range Metrics() {
-		metrics = append(metrics, m.Name)
 		for _, name := range []string{m.Name, metric.ID(m.Name).Short()} {
 			if found, err := FindMetric(name); err != nil || found.Name != m.Name {
 				t.Errorf("%s finds %s, %v", name, found.Name, err)
 			}
 		}
-	}
-	if !slices.Equal(columns, metrics[:len(columns)]) {
-		t.Errorf("columns %q\nmetrics %q", columns, metrics)
 	}
 }
 

@@ -8,7 +8,7 @@
 // so those percentiles are medians over the trials.
 //
 // By default, nines compare tests two sets of metrics, and adjusts each separately. One has the metrics of the run's
-// summary. The other has throughput, response_p50, response_p99, success_ratio, slo_outage_total and cpu_per_op, for
+// summary. The other has throughput, response_p50, response_p99, success_ratio, slo_outage and cpu_per_op, for
 // --json, --tables and the page. A metric in both sets gets the smaller p-value. If a threshold decided a verdict, the
 // JSON has its interval as proved_by.
 //

@@ -66,11 +66,11 @@ func TestMedian(t *testing.T) {
 	none.Facts.System, none.Valid = "void", false
 	all = append(all, none)
 	for text, want := range map[string]judged{
-		"median(throughput) > 150":        {"kept, broken, surely kept, unjudged", "200 3 10 1 162 6 160 165"},
-		"median(throughput(many)) > 162":  {"kept", "162.5 6 160 165"},
-		"median(throughput(many)) > 165":  {"surely broken", "162 6 160 165"},
-		"median(in_doubt_txns(slow)) < 1": {"unjudged", ""},
-		"median(out(slow)) < 1s":          {"unjudged", ""},
+		"median(throughput) > 150":         {"kept, broken, surely kept, unjudged", "200 3 10 1 162 6 160 165"},
+		"median(throughput(many)) > 162":   {"kept", "162.5 6 160 165"},
+		"median(throughput(many)) > 165":   {"surely broken", "162 6 160 165"},
+		"median(in_doubt_txns(slow)) < 1":  {"unjudged", ""},
+		"median(full_downtime(slow)) < 1s": {"unjudged", ""},
 	} {
 		checkJudgements(t, messages, text, text, all, want)
 	}
@@ -85,18 +85,21 @@ func TestMedianBetweenTwoMetrics(t *testing.T) {
 		inCell(run("r", "a", 100, 101, 102, 103), "nodes", "5"), inCell(run("r", "b", 90, 100, 110, 100), "nodes", "5"),
 		inCell(run("r", "single", 5), "nodes", "7"),
 	)
+	for i := range all {
+		all[i].Gaps.Measured = false
+	}
 	for text, want := range map[string]judged{
-		"median(throughput(a)) < throughput(b)":                  {"surely kept, unjudged", "102 203 -50% -51.5% -48.5% 4 100 +1.5% -9.09% +14.4%"},
-		"median(throughput(a, nodes=3)) > throughput(b)":         {"surely broken", ""},
-		"median(throughput(a, nodes=3)) < 50% of throughput(b)":  {"unjudged", ""},
-		"median(throughput(a, nodes=3)) < 49% of throughput(b)":  {"unjudged", ""},
-		"median(throughput(a, nodes=3)) < 48% of throughput(b)":  {"surely broken", ""},
-		"median(throughput(a, nodes=3)) < 52% of throughput(b)":  {"surely kept", ""},
-		"median(throughput(nodes=5)) < throughput(nodes=3)":      {"unjudged, surely kept", "102 0% -2.91% +3% 4"},
-		"median(throughput(a, nodes=5)) < throughput(a,nodes=3)": {"unjudged", "102"},
-		"median(throughput(single)) < throughput(single)":        {"unjudged", ""},
-		"median(gaps(a, nodes=3)) < gaps(b)":                     {"unjudged", ""},
-		"median(slo_outage_max(a, nodes=3)) < slo_outage_max(b)": {"surely broken", "0 0%"},
+		"median(throughput(a)) < throughput(b)":                          {"surely kept, unjudged", "102 203 -50% -51.5% -48.5% 4 100 +1.5% -9.09% +14.4%"},
+		"median(throughput(a, nodes=3)) > throughput(b)":                 {"surely broken", ""},
+		"median(throughput(a, nodes=3)) < 50% of throughput(b)":          {"unjudged", ""},
+		"median(throughput(a, nodes=3)) < 49% of throughput(b)":          {"unjudged", ""},
+		"median(throughput(a, nodes=3)) < 48% of throughput(b)":          {"surely broken", ""},
+		"median(throughput(a, nodes=3)) < 52% of throughput(b)":          {"surely kept", ""},
+		"median(throughput(nodes=5)) < throughput(nodes=3)":              {"unjudged, surely kept", "102 0% -2.91% +3% 4"},
+		"median(throughput(a, nodes=5)) < throughput(a,nodes=3)":         {"unjudged", "102"},
+		"median(throughput(single)) < throughput(single)":                {"unjudged", ""},
+		"median(gaps(a, nodes=3)) < gaps(b)":                             {"unjudged", ""},
+		"median(longest_slo_outage(a, nodes=3)) < longest_slo_outage(b)": {"surely broken", "0 0%"},
 	} {
 		checkJudgements(t, messages, text, text, all, want)
 	}
@@ -122,12 +125,12 @@ func TestMedianOnEpisodes(t *testing.T) {
 	none := analysis.Episode{Fault: "kill(n1)", Outcome: downtime.Outcome{Ending: back}} // the injection had no effect
 	one.Episodes = append(one.Episodes, none)
 	for text, want := range map[string]judged{
-		"median(outcome) = recovered or unharmed":                       {"kept, surely broken, surely kept", "6 1 7"},
-		"median(out(a, fault=kill( leader ))) < 2s":                     {"kept", "1 7"},
-		"median(out(fault=kill(leader))) < out(fault=kill(majority))":   {"unjudged", ""}, // the second outage is censored
-		"median(out(fault=kill(majority))) < out(fault=kill(leader))":   {"unjudged", ""},
-		"median(out(fault=kill(leader))) < out(fault=kill(n1))":         {"unjudged", ""}, // one outage never ended
-		"median(out(fault=kill(n1))) > 110% of out(fault=kill(leader))": {"surely kept", ""},
+		"median(outcome) = recovered or unharmed":                                           {"kept, surely broken, surely kept", "6 1 7"},
+		"median(full_downtime(a, fault=kill( leader ))) < 2s":                               {"kept", "1 7"},
+		"median(full_downtime(fault=kill(leader))) < full_downtime(fault=kill(majority))":   {"unjudged", ""}, // the second outage is censored
+		"median(full_downtime(fault=kill(majority))) < full_downtime(fault=kill(leader))":   {"unjudged", ""},
+		"median(full_downtime(fault=kill(leader))) < full_downtime(fault=kill(n1))":         {"unjudged", ""}, // one outage never ended
+		"median(full_downtime(fault=kill(n1))) > 110% of full_downtime(fault=kill(leader))": {"surely kept", ""},
 	} {
 		checkJudgements(t, messages, text, text, []analysis.Summary{one}, want)
 	}
@@ -147,7 +150,7 @@ func TestMedianWithCensoredOutage(t *testing.T) {
 		checkJudgements(t, messages, text, text, []analysis.Summary{one}, want)
 	}
 	dead := withEpisodes(trial("b", 1, 1), "kill(majority)", 500, downtime.UntilHealed, downtime.UntilHealed, analysis.Recovered)
-	checkJudgements(t, messages, "of episodes", "median(out) < 2s", []analysis.Summary{dead}, judged{outcomes: "unjudged"})
+	checkJudgements(t, messages, "of episodes", "median(full_downtime) < 2s", []analysis.Summary{dead}, judged{outcomes: "unjudged"})
 }
 
 func TestVerdicts(t *testing.T) {

@@ -15,7 +15,7 @@ type Metric struct {
 	defaultIn testSet // the sets that have it by default; 0 if it was chosen by name
 }
 
-// Metrics returns all metrics that can be compared, starting with the columns of summary.csv. Testing all of them
+// Metrics returns all metrics that can be compared. Testing all of them
 // reduces statistical power; see [Chosen].
 func Metrics() Chosen {
 	var out Chosen

@@ -19,7 +19,7 @@ type Distribution struct {
 	N        int         `json:"n"`        // episodes that have the metric
 	Censored int         `json:"censored"` // how many of them are lower bounds
 	Longest  analysis.MS `json:"longest"`  // the largest value, censored or not; NaN if N is 0
-	// Some is the probability that the metric is above 0. For Out, that is the probability of an outage.
+	// Some is the probability that the metric is above 0. For downtime, that is the probability of an outage.
 	Some Share `json:"some"`
 	// The quantiles come from the Kaplan-Meier curve. Without censoring they are the values of rank
 	// ⌈qN⌉, except that the median of an even number of values is the mean of the middle two.

@@ -1,13 +1,11 @@
 package episodes
 
 import (
-	"errors"
-	"fmt"
-	"io/fs"
 	"math"
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 	"nines/results"
 )
 
@@ -21,7 +19,7 @@ type Set struct {
 
 // A Group summarizes the episodes that have the same key. Each metric covers its valid values, from the effective
 // injections of trials without a consistency violation or an inconclusive check. If there are none, or if they alone
-// would flatter the system, it covers the invalid values too. The other fields describe the episodes behind Out.
+// would flatter the system, it covers the invalid values too. The other fields describe the episodes behind the downtime.
 type Group struct {
 	Key
 	Trusted  bool             `json:"trusted"`
@@ -32,11 +30,16 @@ type Group struct {
 	LeftOut  int              `json:"left_out"` // number of episodes excluded from the metrics
 	Unready  int              `json:"unready"`  // included episodes in which an earlier fault still had an effect
 	// Resolution is the resolution of outage lengths, which is one probe period.
-	Resolution analysis.MS `json:"resolution_ms"`
-	Outcomes   Outcomes    `json:"outcomes"`
-	Figures[Distribution]
+	Resolution   analysis.MS   `json:"resolution_ms"`
+	Outcomes     Outcomes      `json:"outcomes"`
 	Observations []Observation `json:"observations"` // all episodes, including those excluded from the metrics
+
+	// Metrics has the distribution of each metric that some episode has a value of.
+	Metrics map[metric.ID]Distribution `json:",embed"`
 }
+
+// Downtime returns the distribution of the time in full outages.
+func (g *Group) Downtime() Distribution { return g.Metrics[metric.Downtime] }
 
 // Analyze groups observations and summarizes each group. Their order does not matter.
 func Analyze(list []Keyed) Set {
@@ -63,13 +66,13 @@ func group(k Key, list []Observation) Group {
 	sortObservations(list)
 	g := Group{Key: k, Observations: list, Valid: true, Verdict: analysis.VerdictNA, Resolution: analysis.MS(math.NaN())}
 	used := g.Used()
-	g.Trusted = len(used) > 0 && !slices.ContainsFunc(used, func(o Observation) bool { return !o.trusted(downtimeMeasure()) })
+	g.Trusted = len(used) > 0 && !slices.ContainsFunc(used, func(o Observation) bool { return !o.trusted(metric.Downtime) })
 	g.Episodes, g.LeftOut = len(used), len(list)-len(used)
 	trials := map[[2]string]bool{}
 	for i := range used {
 		o := &used[i]
 		trials[[2]string{o.Trial, o.Started.String()}] = true
-		g.Valid = g.Valid && o.valid(downtimeMeasure())
+		g.Valid = g.Valid && o.IsValid(metric.Downtime)
 		g.Verdict = worse(g.Verdict, o.Verdict)
 		if o.Unready {
 			g.Unready++
@@ -79,18 +82,24 @@ func group(k Key, list []Observation) Group {
 		}
 	}
 	g.Trials, g.Outcomes = len(trials), outcomes(used)
-	for _, m := range measures {
-		var values []Bound
-		for _, o := range g.usedFor(m) {
-			values = append(values, m.Of(&o))
+	g.Metrics = map[metric.ID]Distribution{}
+	for i := range list {
+		for id := range list[i].Metrics {
+			if _, done := g.Metrics[id]; done {
+				continue
+			}
+			var values []Bound
+			for _, o := range g.usedFor(id) {
+				values = append(values, o.Value(id))
+			}
+			g.Metrics[id] = distribution(values)
 		}
-		*g.Figures.all()[m.index] = distribution(values)
 	}
 	return g
 }
 
-// Used returns the observations that are included in the downtime, Out.
-func (g *Group) Used() []Observation { return g.usedFor(downtimeMeasure()) }
+// Used returns the observations that are included in the downtime.
+func (g *Group) Used() []Observation { return g.usedFor(metric.Downtime) }
 
 // worse returns the worse of two verdicts.
 func worse(a, b analysis.Verdict) analysis.Verdict {
@@ -109,18 +118,6 @@ func Merge(sets ...Set) Set {
 		}
 	}
 	return Analyze(all)
-}
-
-// Read reads the episodes of a run from a file that [Set.Write] wrote.
-func Read(path string) (Set, error) {
-	var s Set
-	if err := results.ReadJSON(path, "set of episodes", &s); err != nil {
-		if errors.Is(err, fs.ErrNotExist) {
-			return s, fmt.Errorf("%w; run nines report on its directory to create it", err)
-		}
-		return s, err
-	}
-	return s, nil
 }
 
 // Write writes the file atomically.

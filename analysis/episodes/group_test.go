@@ -3,7 +3,6 @@ package episodes
 import (
 	"encoding/json"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/analysis"
-	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/metric"
 	"nines/internal/test/property"
 	"nines/results"
 )
@@ -28,8 +27,9 @@ func randomEpisodes(t *rapid.T, run int) []Keyed {
 		for n := range rapid.IntRange(1, 8).Draw(t, "episodes") {
 			o := trial
 			o.At, o.Bit = analysis.MS(n*1000), rapid.IntRange(0, 9).Draw(t, "bit") > 0
-			for _, b := range o.Figures.all() {
-				*b = Bound{float64(rapid.IntRange(0, 50).Draw(t, "value")), rapid.IntRange(0, 4).Draw(t, "censored") == 0}
+			o.Metrics = map[metric.ID]Bound{}
+			for _, id := range []metric.ID{metric.Downtime, metric.NewLeader, metric.LostWrites} {
+				o.Metrics[id] = Bound{float64(rapid.IntRange(0, 50).Draw(t, "value")), rapid.IntRange(0, 4).Draw(t, "censored") == 0}
 			}
 			list = append(list, Keyed{k, o})
 		}
@@ -137,67 +137,5 @@ func TestGroups(t *testing.T) {
 	}
 	if strings.Join(got, "\n") != strings.Join(want, "\n") {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
-	}
-}
-
-// TestObserve checks the metrics that are extracted from edge-case episodes, such as one without a new
-// leader.
-func TestObserve(t *testing.T) {
-	none := analysis.MS(nan)
-	killed := analysis.Episode{Nodes: []string{"n1"}, ByNode: []downtime.EpNode{
-		{Node: "n1", Out: analysis.Stretches{Total: 3150}}, {Node: "n2", Out: analysis.Stretches{Total: 900}}, {Node: "n3", Out: analysis.Stretches{Total: 1200, Censored: true}},
-	}, OutWrites: analysis.Stretches{Total: 3000, Censored: true},
-		InjectReach: downtime.Reach{Partial: analysis.Stretches{Total: 1950}}, HealReach: downtime.Reach{Partial: analysis.Stretches{Total: 150}}}
-	for _, c := range []struct {
-		name string
-		e    analysis.Episode
-		of   func(Figures[Bound]) Bound
-		want Bound
-	}{
-		{"a new leader", analysis.Episode{Detect: 700}, func(f Figures[Bound]) Bound { return f.Detect }, Bound{700, false}},
-		{"an election that was not observed", analysis.Episode{Detect: none, Failover: &downtime.Failover{LeaderAtLeast: new(analysis.MS(300))}},
-			func(f Figures[Bound]) Bound { return f.Detect }, Bound{300, true}},
-		{"no new leader was called for", analysis.Episode{Detect: none}, func(f Figures[Bound]) Bound { return f.Detect }, Bound{nan, false}},
-		// Injected at 1 s and ended by the next fault at 5 s. The service was down for the last 0.9 s.
-		{"no new leader during the outage", analysis.Episode{Start: 1000, Until: 5000, Detect: none, Out: analysis.Stretches{Total: 900, Censored: true}},
-			func(f Figures[Bound]) Bound { return f.Detect }, Bound{4000, true}},
-		{"back after both", analysis.Episode{Back95: 500, HealBack: 300, HealFrom: 2000}, func(f Figures[Bound]) Bound { return f.Back95 }, Bound{500, false}},
-		{"back, then down for good on healing", analysis.Episode{Start: 1000, Back95: 500, HealBack: 300, HealFrom: 3000, Censored: true},
-			func(f Figures[Bound]) Bound { return f.Back95 }, Bound{2300, true}},
-		{"damage", analysis.Episode{Lasting: downtime.Lasting{Share: 0.75, Damaged: true}}, func(f Figures[Bound]) Bound { return f.Lasting }, Bound{0.25, false}},
-		{"within the noise", analysis.Episode{Lasting: downtime.Lasting{Share: 0.99}}, func(f Figures[Bound]) Bound { return f.Lasting }, Bound{0, false}},
-		{"the node that was hit", killed, func(f Figures[Bound]) Bound { return f.OutHit }, Bound{3150, false}},
-		{"the worst of the others", killed, func(f Figures[Bound]) Bound { return f.OutOthers }, Bound{1200, true}},
-		{"all were hit", analysis.Episode{Nodes: []string{"n1"}, ByNode: killed.ByNode[:1]}, func(f Figures[Bound]) Bound { return f.OutOthers }, Bound{nan, false}},
-		{"nobody was hit", analysis.Episode{ByNode: killed.ByNode}, func(f Figures[Bound]) Bound { return f.OutHit }, Bound{nan, false}},
-		{"partial on healing", killed, func(f Figures[Bound]) Bound { return f.PartialHeal }, Bound{150, false}},
-		{"writes alone", killed, func(f Figures[Bound]) Bound { return f.OutWrites }, Bound{3000, true}},
-		{"damage not told", analysis.Episode{Lasting: downtime.Lasting{Share: nan}}, func(f Figures[Bound]) Bound { return f.Lasting }, Bound{nan, false}},
-	} {
-		got := c.of(observe(&analysis.Summary{}, &c.e).Figures)
-		if !near(got.Value, c.want.Value) || got.Censored != c.want.Censored {
-			t.Errorf("%s: %+v, want %+v", c.name, got, c.want)
-		}
-	}
-}
-
-func TestFile(t *testing.T) {
-	path := filepath.Join(t.TempDir(), results.EpisodesFile)
-	if _, err := Read(path); err == nil || !strings.Contains(err.Error(), "nines report") {
-		t.Errorf("missing file: %v, want a hint at the command that creates it", err)
-	}
-	list := []Keyed{{Key{Fault: "kill(leader)"}, Observation{Trial: "a-1", Bit: true, Valid: true, Out: Bound{900, true}}}}
-	want := Analyze(list)
-	if err := want.Write(path); err != nil {
-		t.Fatal(err)
-	}
-	if got, err := Read(path); err != nil || encoded(t, got) != encoded(t, want) {
-		t.Errorf("%v, %v; want %v", got, err, want)
-	}
-	if err := results.WriteJSON(path, map[string]int{"schema": 99}); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := Read(path); err == nil || !strings.Contains(err.Error(), "99") {
-		t.Errorf("another schema: %v", err)
 	}
 }

@@ -2,7 +2,6 @@ package episodes
 
 import (
 	"cmp"
-	"encoding/json"
 	"math"
 	"slices"
 	"time"
@@ -10,10 +9,12 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
 	outages "nines/analysis/internal/downtime"
+	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/internal/base/quorum"
 	"nines/internal/measurement/faulteffect"
 	"nines/internal/measurement/shard"
+	"nines/results"
 )
 
 // An Observation holds the results of one episode.
@@ -32,10 +33,10 @@ type Observation struct {
 	// node had not caught up.
 	Unready    bool        `json:"unready,omitempty"`
 	Resolution analysis.MS `json:"resolution_ms"` // resolution of outage lengths; NaN without probes
-	// Asked is the polling interval by which Noticed and Detect may be late: see [downtime.Failover].
+	// Asked is the polling interval by which a change of the leader may have been seen late: see [downtime.Failover].
 	Asked   analysis.MS      `json:"asked_ms"`
-	Outcome downtime.Outcome `json:"outcome"` // empty in older files
-	// LostWorkloadWrites is the part of LostWrites that are not probes.
+	Outcome downtime.Outcome `json:"outcome"`
+	// LostWorkloadWrites is the part of the lost writes that are not probes.
 	LostWorkloadWrites int `json:"lost_workload_writes,omitempty"`
 	// Unobserved is the further downtime that time in which the service was not observed may hide.
 	Unobserved analysis.MS `json:"unobserved_ms,omitempty"`
@@ -51,21 +52,21 @@ type Observation struct {
 	// ValidMetrics names the metrics of an invalid trial that no failed check could have changed, separated by
 	// semicolons.
 	ValidMetrics string `json:"valid_metrics,omitempty"`
-	Figures[Bound]
+	// Metrics has those of the [recorded] metrics that the episode has a value of.
+	Metrics map[metric.ID]Bound `json:",embed"`
 }
 
-// UnmarshalJSON sets metrics that are missing from older files to NaN.
-func (o *Observation) UnmarshalJSON(data []byte) error {
-	type plain Observation
-	var p plain
-	for _, f := range p.Figures.all() {
-		f.Value = math.NaN()
+// Value returns the episode's value of a metric.
+func (o *Observation) Value(id metric.ID) Bound {
+	if b, ok := o.Metrics[id]; ok {
+		return b
 	}
-	if err := json.Unmarshal(data, &p); err != nil {
-		return err
-	}
-	*o = Observation(p)
-	return nil
+	return Bound{Value: math.NaN()}
+}
+
+// recorded returns the metrics of episodes.json: the harm that one injection did.
+func recorded() []metric.Metric {
+	return slices.DeleteFunc(metric.All(), func(m metric.Metric) bool { return m.Episode == nil || m.TrialFirst || m.Better != results.Less })
 }
 
 // Keyed is an observation with the key of its group.
@@ -78,139 +79,43 @@ type Keyed struct {
 // calibrate the checkers.
 func Observe(summaries []analysis.Summary) []Keyed {
 	var out []Keyed
+	metrics := recorded()
 	for i := range summaries {
-		s := &summaries[i]
-		if s.Facts.Expect != "" {
-			continue
-		}
-		for j := range s.Episodes {
-			if e := &s.Episodes[j]; e.NA == "" {
-				o := observe(s, e)
-				o.Unready = o.Unready || s.Beside(j) != ""
-				o.ValidMetrics = validMetrics(s, e, &o)
-				out = append(out, Keyed{keyOf(s, e), o})
-			}
+		for _, e := range metric.EpisodesOf(&summaries[i]) {
+			out = append(out, Keyed{keyOf(e.Trial, e.Episode), observe(&e, metrics)})
 		}
 	}
 	return out
 }
 
-func observe(s *analysis.Summary, e *analysis.Episode) Observation {
+func observe(e *metric.Episode, metrics []metric.Metric) Observation {
+	s := e.Trial
 	o := Observation{
 		Trial: s.Facts.Trial, Label: s.Facts.System, Started: s.Facts.Started, Step: e.Step, At: e.Start,
-		Valid: s.Valid, Verdict: s.Verdict, Bit: e.Error == "" && e.Evidence != "", Unready: e.Unready || len(e.Behind) > 0,
+		Valid: s.Valid, Verdict: s.Verdict, Bit: e.Effective(), Unready: e.Unsettled,
 		Resolution: analysis.MS(math.NaN()), Outcome: e.Outcome, Unobserved: e.Unobserved, Routed: s.Facts.Routed, Layout: shard.LayoutOf(&s.Facts),
-		Quorum: record.QuorumOf(&s.Facts), Effect: e.Effect,
+		Quorum: record.QuorumOf(&s.Facts), Effect: e.Effect, Metrics: map[metric.ID]Bound{},
 	}
 	if s.Gaps.Measured {
 		o.Resolution = s.Gaps.Resolution
 	}
-	o.Shared = outages.SharedIn(&s.Gaps, e, &s.Facts).Length
+	if e.Failover != nil {
+		o.Asked = e.Failover.Asked
+	}
+	if e.Writes != nil {
+		o.LostWorkloadWrites = e.Writes.Workload
+	}
+	o.Shared = outages.SharedIn(&s.Gaps, e.Episode, &s.Facts).Length
 	for i := range s.ByShard {
-		o.Shared = max(o.Shared, outages.SharedIn(&s.ByShard[i].Gaps, e, &s.Facts).Length)
+		o.Shared = max(o.Shared, outages.SharedIn(&s.ByShard[i].Gaps, e.Episode, &s.Facts).Length)
 	}
-	hit, others := nodeDowntime(e)
-	gap := func(o analysis.Outage) Bound { return Bound{float64(o.Length), o.Censored} }
-	o.Figures = Figures[Bound]{
-		Detect: detect(e), Out: totalOf(e.Out), OutSLO: totalOf(e.OutSLO), OutReads: totalOf(e.OutReads), OutWrites: totalOf(e.OutWrites), OutApplication: applicationDowntime(e),
-		OutHit: hit, OutOthers: others, OnInject: gap(e.Inject.Gap), OnHeal: gap(e.Heal.Gap),
-		Partial:       Bound{float64(e.InjectReach.Partial.Total + e.HealReach.Partial.Total), e.InjectReach.Partial.Censored || e.HealReach.Partial.Censored},
-		PartialInject: totalOf(e.InjectReach.Partial), PartialHeal: totalOf(e.HealReach.Partial),
-		Back95:     back95(e),
-		Back95Heal: Bound{float64(e.HealBack), e.Censored},
-		LostOps:    Bound{e.LostOps, e.Censored},
-		Lasting:    Bound{Value: lastingLoss(e.Lasting)},
-		InDoubt:    Bound{float64(e.InDoubt.Max), e.InDoubt.Censored},
-	}
-	if e.Until > 0 && e.HealFrom >= e.Until { // healing was not observed within the episode
-		o.OnHeal.Value, o.PartialHeal.Value = math.NaN(), math.NaN()
-	}
-	o.setFailoverPhases(e.Failover)
-	if shard.DowntimeInDoubt(&s.Facts) { // a shard that was not probed may have been down for longer
-		for _, b := range []*Bound{&o.Out, &o.OutSLO, &o.OutReads, &o.OutWrites, &o.OnInject, &o.OnHeal, &o.FirstWrite} {
-			b.Censored = true
+	for _, m := range metrics {
+		if x := m.Episode(e); x.Present() {
+			o.Metrics[m.ID] = Bound{x.Estimate, x.Censored}
 		}
 	}
-	o.LostWrites, o.MissedReads = Bound{Value: math.NaN()}, Bound{Value: math.NaN()}
-	if w := e.Writes; w != nil {
-		o.LostWrites, o.MissedReads = Bound{float64(w.Lost), w.Unread > 0}, Bound{Value: float64(w.Missed)}
-		o.LostWorkloadWrites = w.Workload
-	}
-	if e.Partial() { // the remaining steps may have cost more
-		for _, b := range []*Bound{
-			&o.Out, &o.OutSLO, &o.OutReads, &o.OutWrites, &o.OutApplication, &o.OutHit, &o.OutOthers,
-			&o.OnInject, &o.Partial, &o.PartialInject, &o.LostOps, &o.LostWrites, &o.MissedReads,
-		} {
-			b.Censored = b.Censored || !math.IsNaN(b.Value)
-		}
-	}
+	o.ValidMetrics = validMetrics(e, metrics, &o)
 	return o
-}
-
-func (o *Observation) setFailoverPhases(f *downtime.Failover) {
-	o.Noticed, o.FirstWrite, o.AllServe = Bound{Value: math.NaN()}, Bound{Value: math.NaN()}, Bound{Value: math.NaN()}
-	if f == nil {
-		return
-	}
-	o.Asked, o.Noticed.Value = f.Asked, float64(f.Noticed)
-	o.FirstWrite = Bound{float64(f.Write.After), f.Write.Censored}
-	o.AllServe = Bound{float64(f.All.After), f.All.Censored}
-}
-
-func totalOf(s analysis.Stretches) Bound { return Bound{float64(s.Total), s.Censored} }
-
-func applicationDowntime(e *analysis.Episode) Bound {
-	if e.OutApplication == nil {
-		return Bound{Value: math.NaN()}
-	}
-	return totalOf(*e.OutApplication)
-}
-
-// nodeDowntime returns the longest downtime among the nodes that the fault hit, and among the others.
-func nodeDowntime(e *analysis.Episode) (hit, others Bound) {
-	hit, others = Bound{Value: math.NaN()}, Bound{Value: math.NaN()}
-	for i := range e.ByNode {
-		n := &e.ByNode[i]
-		worst := &others
-		if slices.Contains(e.Nodes, n.Node) {
-			worst = &hit
-		}
-		if b := totalOf(n.Out); !(b.Value <= worst.Value) {
-			*worst = b
-		}
-	}
-	return hit, others
-}
-
-// back95 returns the time until goodput was back at 95% of its baseline. If goodput recovered, but
-// dropped again when the fault was healed and never came back, the value extends beyond healing.
-func back95(e *analysis.Episode) Bound {
-	b := Bound{float64(e.Back95), e.Censored}
-	if again := float64(e.HealFrom - e.Start + e.HealBack); e.Censored && e.HealBack > 0 && again > b.Value {
-		b.Value = again
-	}
-	return b
-}
-
-// detect returns the time until a new leader was elected. If there was none and the service was still
-// down at the end of the episode, the value is censored at the episode's full length. An election
-// that the polls could not observe has only a lower bound too.
-func detect(e *analysis.Episode) Bound {
-	if f := e.Failover; f != nil && f.LeaderAtLeast != nil {
-		return Bound{float64(*f.LeaderAtLeast), true}
-	}
-	if math.IsNaN(float64(e.Detect)) && e.Out.Censored {
-		return Bound{float64(e.Until - e.Start), true}
-	}
-	return Bound{Value: float64(e.Detect)}
-}
-
-// lastingLoss returns the lasting loss of goodput, or 0 if it is within the noise.
-func lastingLoss(l downtime.Lasting) float64 {
-	if math.IsNaN(l.Share) || l.Damaged {
-		return 1 - l.Share
-	}
-	return 0
 }
 
 // compare orders observations by system, trial and time.

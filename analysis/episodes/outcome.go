@@ -27,7 +27,7 @@ func SumUp(all []downtime.Outcome) (out Outcomes) {
 	for _, o := range all {
 		by[o.Ending] = append(by[o.Ending], o)
 	}
-	delete(by, "") // the ending is empty in trials without probes and in older files
+	delete(by, "") // the ending is empty in trials without probes
 	for ending, list := range by {
 		out = append(out, Outcome{medianOutcome(ending, list), len(list)})
 	}

@@ -6,6 +6,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/metric"
 )
 
 // A median is a lower bound if a censored value could raise it.
@@ -31,8 +32,8 @@ func TestHealingAfterEpisode(t *testing.T) {
 		{Fault: "kill(n2)", Evidence: "e", Start: 5000, HealFrom: 6000, End: 6000, Until: 9000},
 	}}
 	all := Observe([]analysis.Summary{s})
-	if !math.IsNaN(all[0].OnHeal.Value) || all[1].OnHeal.Value != 0 {
-		t.Errorf("%v and %v, want NaN and 0", all[0].OnHeal, all[1].OnHeal)
+	if !math.IsNaN(all[0].Value(metric.OutageAfterHealing).Value) || all[1].Value(metric.OutageAfterHealing).Value != 0 {
+		t.Errorf("%v and %v, want NaN and 0", all[0].Value(metric.OutageAfterHealing), all[1].Value(metric.OutageAfterHealing))
 	}
 	if all[0].Unready || !all[1].Unready {
 		t.Error("the second fault is not marked as injected while the first was active")

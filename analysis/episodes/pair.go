@@ -3,6 +3,7 @@ package episodes
 import (
 	"math"
 
+	"nines/analysis/internal/metric"
 	"nines/analysis/stats"
 )
 
@@ -22,7 +23,7 @@ func (s Set) Pairs() []Pair {
 	var out []Pair
 	for i := range s.Groups {
 		a := &s.Groups[i]
-		if b := s.virtualCounterpart(a); b != nil && !a.Virtual && a.Out.N > 0 {
+		if b := s.virtualCounterpart(a); b != nil && !a.Virtual && a.Downtime().N > 0 {
 			out = append(out, Pair{a, b, shift(a, b)})
 		}
 	}
@@ -38,7 +39,7 @@ func (s Set) virtualCounterpart(a *Group) *Group {
 		b := &s.Groups[i]
 		key := a.Key
 		key.Virtual, key.Rate, key.OfKnee = true, b.Rate, b.OfKnee
-		if b.Key == key && b.Out.N > 0 && (best == nil || rateDistance(b) < rateDistance(best)) {
+		if b.Key == key && b.Downtime().N > 0 && (best == nil || rateDistance(b) < rateDistance(best)) {
 			best = b
 		}
 	}
@@ -47,7 +48,7 @@ func (s Set) virtualCounterpart(a *Group) *Group {
 
 func shift(a, b *Group) Estimate {
 	none := Estimate{math.NaN(), math.NaN(), math.NaN()}
-	if a.Out.Censored+b.Out.Censored > 0 {
+	if a.Downtime().Censored+b.Downtime().Censored > 0 {
 		return none
 	}
 	d, i, ok := stats.Shift(a.outages(), b.outages(), Level)
@@ -61,7 +62,7 @@ func shift(a, b *Group) Estimate {
 func (g *Group) outages() []float64 {
 	var v []float64
 	for _, o := range g.Used() {
-		v = append(v, o.Out.Value) // the statistics skip NaN
+		v = append(v, o.Value(metric.Downtime).Value) // the statistics skip NaN
 	}
 	return v
 }

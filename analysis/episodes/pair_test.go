@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 )
 
 // outagesOf returns one trial's episodes with the given downtimes.
 func outagesOf(k Key, values ...Bound) (out []Keyed) {
 	for i, v := range values {
-		o := Observation{Trial: k.System, Bit: true, Valid: true, Verdict: "ok", Out: v}
+		o := Observation{Trial: k.System, Bit: true, Valid: true, Verdict: "ok", Metrics: map[metric.ID]Bound{metric.Downtime: v}}
 		o.At = analysis.MS(i)
 		out = append(out, Keyed{k, o})
 	}

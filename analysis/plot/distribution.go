@@ -13,6 +13,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
+	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 )
 
@@ -63,8 +64,8 @@ func outageClasses(all []analysis.Summary, set episodes.Set) []outageClass {
 		few := 0
 		for i := range set.Groups {
 			switch g := &set.Groups[i]; {
-			case g.Class() != class.Class || g.Out.N == 0:
-			case g.Out.N < minEpisodes:
+			case g.Class() != class.Class || g.Downtime().N == 0:
+			case g.Downtime().N < minEpisodes:
 				few++
 			default:
 				s := GroupSystem(all, set, g)
@@ -73,7 +74,7 @@ func outageClasses(all []analysis.Summary, set episodes.Set) []outageClass {
 			}
 		}
 		slices.SortStableFunc(lines, func(a, b outageCurve) int { return a.Index - b.Index })
-		if slices.ContainsFunc(lines, func(l outageCurve) bool { return l.group.Out.Some.Count > 0 }) {
+		if slices.ContainsFunc(lines, func(l outageCurve) bool { return l.group.Downtime().Some.Count > 0 }) {
 			out = append(out, outageClass{class, lines, few})
 		}
 	}
@@ -88,7 +89,7 @@ const maxOutageCharts = 12
 func longestClasses(all []outageClass) (drawn []outageClass, left int) {
 	longest := func(c outageClass) (most analysis.MS) {
 		for _, l := range c.lines {
-			most = max(most, l.group.Out.Longest)
+			most = max(most, l.group.Downtime().Longest)
 		}
 		return most
 	}
@@ -134,11 +135,11 @@ func outageChart(class FaultClass, lines []outageCurve, few int) Chart {
 
 // legendText returns a label such as "etcdraft (n = 31, 2 censored)".
 func (l outageCurve) legendText() string {
-	text := fmt.Sprintf("n = %d", l.group.Out.N)
-	if l.group.Out.Some.Count == 0 {
+	text := fmt.Sprintf("n = %d", l.group.Downtime().N)
+	if l.group.Downtime().Some.Count == 0 {
 		text += ", no outage"
 	}
-	if c := l.group.Out.Censored; c > 0 {
+	if c := l.group.Downtime().Censored; c > 0 {
 		text += fmt.Sprintf(", %d censored", c)
 	}
 	return fmt.Sprintf("%s (%s)", l.label(), text)
@@ -149,7 +150,7 @@ func outageCaption(class FaultClass, lines []outageCurve, few int) string {
 		"An episode without an outage counts as 0."
 	censored := 0
 	for _, l := range lines {
-		censored += l.group.Out.Censored
+		censored += l.group.Downtime().Censored
 	}
 	if censored > 0 {
 		text += " A + marks an outage that had not ended, which is a lower bound (Kaplan-Meier)."
@@ -168,7 +169,7 @@ func outageBasis(lines []outageCurve) string {
 	var n []string
 	for _, l := range lines {
 		resolution = max(resolution, float64(l.group.Resolution))
-		n = append(n, fmt.Sprintf("%d for %s", l.group.Out.N, sanitize(l.Name)))
+		n = append(n, fmt.Sprintf("%d for %s", l.group.Downtime().N, sanitize(l.Name)))
 	}
 	interval := fmt.Sprintf("The tables have the %g%% confidence intervals", 100*episodes.Level)
 	if len(lines) <= maxBands {
@@ -182,7 +183,7 @@ func outageAlt(class FaultClass, lines []outageCurve) string {
 	alt.WriteString("Distribution of downtime under " + class.Name + ".")
 	for _, l := range lines {
 		median := "longer than was observed"
-		if m := l.group.Out.Median.Value; !math.IsInf(m, 1) {
+		if m := l.group.Downtime().Median.Value; !math.IsInf(m, 1) {
 			median = Time(analysis.MS(m))
 		}
 		fmt.Fprintf(&alt, " %s: median %s.", l.legendText(), median)
@@ -201,7 +202,7 @@ func newOutageAxis(lines []outageCurve) outageAxis {
 	least, most := math.Inf(1), 0.0
 	for _, l := range lines {
 		for _, o := range l.group.Used() {
-			if v := o.Out.Value; v > 0 {
+			if v := o.Value(metric.Downtime).Value; v > 0 {
 				least, most = min(least, v), max(most, v)
 			}
 		}
@@ -241,11 +242,11 @@ func (a outageAxis) draw(dc draw.Canvas, f Format, lines []outageCurve) {
 func (a outageAxis) at(v float64) float64 { return max(v, a.lo) }
 
 // last returns the longest observed outage, where the curve ends.
-func (l outageCurve) last() float64 { return float64(l.group.Out.Longest) }
+func (l outageCurve) last() float64 { return float64(l.group.Downtime().Longest) }
 
 func (l outageCurve) stairs(a outageAxis) []xy {
 	pts := []xy{{a.lo, 0}}
-	for _, p := range l.group.Out.Curve {
+	for _, p := range l.group.Downtime().Curve {
 		x := a.at(p.At)
 		pts = append(pts, xy{x, pts[len(pts)-1].Y}, xy{x, 1 - p.Survival})
 	}
@@ -260,7 +261,7 @@ func (l outageCurve) band(a outageAxis) (low, high []xy) {
 		high = append(high, xy{x, was.Y}, xy{x, hi})
 		was = xy{lo, hi}
 	}
-	for _, p := range l.group.Out.Curve {
+	for _, p := range l.group.Downtime().Curve {
 		step(a.at(p.At), 1-p.Hi, 1-p.Lo)
 	}
 	step(a.at(l.last()), was.X, was.Y)
@@ -270,16 +271,16 @@ func (l outageCurve) band(a outageAxis) (low, high []xy) {
 // marks draws the system's glyph at the median, and a + at each censored episode.
 func (l outageCurve) marks(a outageAxis) plotter {
 	return func(c draw.Canvas, x, y func(float64) vg.Length) {
-		if m := l.group.Out.Median.Value; finite(m) {
+		if m := l.group.Downtime().Median.Value; finite(m) {
 			c.DrawGlyphNoClip(draw.GlyphStyle{Color: l.tint().solid(), Radius: 3, Shape: l.glyph()}, vg.Point{X: x(a.at(m)), Y: y(0.5)})
 		}
 		for _, o := range l.group.Used() {
-			if !o.Out.Censored {
+			if !o.Value(metric.Downtime).Censored {
 				continue
 			}
-			at, share := a.at(o.Out.Value), 0.0
-			for _, p := range l.group.Out.Curve {
-				if p.At <= o.Out.Value {
+			at, share := a.at(o.Value(metric.Downtime).Value), 0.0
+			for _, p := range l.group.Downtime().Curve {
+				if p.At <= o.Value(metric.Downtime).Value {
 					share = 1 - p.Survival
 				}
 			}

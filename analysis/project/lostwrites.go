@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 	"nines/internal/measurement/shard"
 )
 
@@ -29,7 +30,7 @@ func goneIn(t *analysis.Summary, e *analysis.Episode) *Gone {
 		return nil
 	}
 	senders, _ := shard.Schedule(&t.Facts).Senders()
-	more := e.Writes.Unread > 0 || failedChecks(t, e, lostWritesMetric, float64(e.Writes.Lost)) != nil
+	more := e.Writes.Unread > 0 || failedChecks(t, e, metric.LostWrites, float64(e.Writes.Lost)) != nil
 	return goneOf(float64(e.Writes.Lost-e.Writes.Workload), more, t.Gaps.Resolution, senders)
 }
 

@@ -210,7 +210,7 @@ func TestFlawExcludesOnlyWhatItAffects(t *testing.T) {
 	later := s.Episodes[0]
 	later.Start = 100_000
 	later.HealFrom += later.Start
-	downtime, _ := flaws.GroupOf(SLOOutage.metric())
+	downtime := SLOOutage.metric().Metric().Group
 	later.Impacts = []flaws.Impact{{Checks: []string{"flaw"}, Metrics: downtime}}
 	s.Episodes[0].Impacts = []flaws.Impact{{Checks: []string{"flaw"}, Metrics: flaws.LatencyGroups()[0]}}
 	s.Episodes = append(s.Episodes, later)

@@ -4,26 +4,24 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 )
 
-// lostWritesMetric is the name of an episode's lost writes in episodes.json.
-const lostWritesMetric = "lost_writes"
-
-// metric returns the name of the outage in episodes.json.
-func (o Outage) metric() string {
+// metric returns the metric of the outage.
+func (o Outage) metric() metric.ID {
 	if o == Gap {
-		return "out_ms"
+		return metric.Downtime
 	}
-	return "out_slo_ms"
+	return metric.SLOOutage
 }
 
 // failedChecks returns the failed validity checks that could have changed one of the values of an episode's metric.
-func failedChecks(t *analysis.Summary, e *analysis.Episode, metric string, values ...float64) (checks []string) {
+func failedChecks(t *analysis.Summary, e *analysis.Episode, id metric.ID, values ...float64) (checks []string) {
 	if t.Valid {
 		return nil
 	}
 	for _, value := range values {
-		for _, g := range t.ChecksAffecting(metric, value, e) {
+		for _, g := range id.Metric().ChecksAffecting(t, e, value) {
 			if !g.Pass && !slices.Contains(checks, g.Name) {
 				checks = append(checks, g.Name)
 			}

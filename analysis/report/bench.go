@@ -98,7 +98,7 @@ func injectedFaults(trial view.Trial) string {
 // benchMetrics returns the metrics of bench.txt for the repeats of a trial.
 func benchMetrics(s *analysis.Summary) []metric.Metric {
 	all := slices.DeleteFunc(metric.All(), func(m metric.Metric) bool { return m.Bench == "" })
-	for _, m := range metric.Appended() {
+	for _, m := range metric.Benchmarked() {
 		all = append(all, m.Summarized())
 	}
 	return slices.DeleteFunc(all, func(m metric.Metric) bool {

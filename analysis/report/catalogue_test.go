@@ -87,8 +87,10 @@ func summaryNumbers(t *testing.T, r *section.Report) map[metric.ID]float64 {
 			slices.Reverse(ids)
 		}
 		for heading, x := range numbersOf(table) {
-			heading = strings.Replace(heading, "good within 100 ms", "good requests", 1)
-			at := slices.IndexFunc(ids, func(id metric.ID) bool { return id.Metric().Label == heading })
+			heading = strings.TrimSuffix(heading, " within 100 ms")
+			at := slices.IndexFunc(ids, func(id metric.ID) bool {
+				return id.Metric().Heading() == heading || i > 0 && id.Metric().Heading() == "fault "+heading
+			})
 			if at < 0 {
 				t.Fatalf("%q in %q is none of the metrics %s", heading, table.Title, ids)
 			}

@@ -50,7 +50,7 @@ func TestSharedLatencyIsNotShown(t *testing.T) {
 	mustSay(t, got, "kill(leader)")
 	messages.Check(t, "summary", got)
 	mustNotSay(t, got, "p50", "p99")
-	mustNotSay(t, text(slices.Concat(tablesIn(shared, "speed"), tablesIn(shared, "trials"), tablesIn(shared, "systems"))...), "p50 latency", "p50 service")
+	mustNotSay(t, text(slices.Concat(tablesIn(shared, "speed"), tablesIn(shared, "trials"), tablesIn(shared, "systems"))...), "latency p50", "service p50")
 	if slices.Contains(chartNames(shared), "latency-percentiles") {
 		t.Error("a chart compares the latencies")
 	}

@@ -28,12 +28,12 @@ func TestLatencyOfReadsAndWrites(t *testing.T) {
 		table, heading, term string
 		ms                   float64
 	}{
-		{"Latency of reads and writes before the first fault", "read p50", "baseline_read_latency_p50", 1.5},
-		{"Latency of reads and writes before the first fault", "write p95", "baseline_write_latency_p95", 20.95},
-		{"Latency of reads and writes during each fault", "write p50", "write_latency_p50(fault=stall)", 50.5},
-		{"Latency of reads and writes during each fault", "read p95", "fault_read_latency_p95", 1.95},
-		{"Latency during each fault", "p95 latency", "latency_p95(fault=stall)", 50.75},
-		{"Throughput and latency, including faults", "p95 latency", "latency_p95", 50.25},
+		{"Latency of reads and writes before the first fault", "baseline read latency p50", "baseline_read_latency_p50", 1.5},
+		{"Latency of reads and writes before the first fault", "baseline write latency p95", "baseline_write_latency_p95", 20.95},
+		{"Latency of reads and writes during each fault", "fault write latency p50", "write_latency_p50(fault=stall)", 50.5},
+		{"Latency of reads and writes during each fault", "fault read latency p95", "fault_read_latency_p95", 1.95},
+		{"Latency during each fault", "fault latency p95", "latency_p95(fault=stall)", 50.75},
+		{"Throughput and latency, including faults", "latency p95", "latency_p95", 50.25},
 	} {
 		if got := tables[c.table][c.heading]; math.Abs(got-c.ms) > 0.03 {
 			t.Errorf("%s in %q is %v, want %v", c.heading, c.table, got, c.ms)
@@ -83,8 +83,8 @@ func TestFilesLeaveOutOnlyAffectedValues(t *testing.T) {
 		if n := len(slices.DeleteFunc(slices.Clone(lines), without)); len(lines) != 2 || n != c.inBench {
 			t.Errorf("%s: %d of %d lines have a downtime, want %d of 2", name, n, len(lines), c.inBench)
 		}
-		if g := episodes.Of(trials).Groups[0]; g.Out.N != c.inEpisodes || g.Detect.N != 2 || g.Trusted != (c.inBench > 0) {
-			t.Errorf("%s: episodes.json has %d downtimes and %d elections, trusted: %v", name, g.Out.N, g.Detect.N, g.Trusted)
+		if g := episodes.Of(trials).Groups[0]; g.Downtime().N != c.inEpisodes || g.Metrics[metric.NewLeader].N != 2 || g.Trusted != (c.inBench > 0) {
+			t.Errorf("%s: episodes.json has %d downtimes and %d elections, trusted: %v", name, g.Downtime().N, g.Metrics[metric.NewLeader].N, g.Trusted)
 		}
 	}
 }

@@ -106,9 +106,9 @@ func TestWatchIsValidWhateverTheServiceDoes(t *testing.T) {
 func TestRecoveryNeedsABaselineInAWatch(t *testing.T) {
 	healthy := func(*bench.Sample) {}
 	early := analyzed(watched(10*time.Second, healthy, 500*msec))
-	wantStatus(t, early, "back95 < 5s", threshold.Inconclusive)
+	wantStatus(t, early, "goodput_recovery < 5s", threshold.Inconclusive)
 	mustSay(t, summaryOf(t, early, View{}), "99.8 ops/s 20.0 ms") // the latency of the whole watch
-	wantStatus(t, analyzed(watched(10*time.Second, healthy, 3*time.Second)), "back95 < 5s", threshold.Pass)
+	wantStatus(t, analyzed(watched(10*time.Second, healthy, 3*time.Second)), "goodput_recovery < 5s", threshold.Pass)
 }
 
 func TestRemediesSuitAnExistingCluster(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
+	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/internal/render"
@@ -75,7 +76,7 @@ func TestFailedOperationLeadsTheReport(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustSay(t, string(page), "panic: &lt;b&gt;cannot")
-	if !episodes.Observe(all)[0].OutWrites.Censored {
+	if !episodes.Observe(all)[0].Value(metric.WriteDowntime).Censored {
 		t.Error("episodes.json has the downtime as complete")
 	}
 	if systems := project.Collect([]project.Run{{Summaries: all}}, project.Gap); len(systems[0].Episodes) > 0 {

@@ -85,12 +85,12 @@ func TestOverlappingFaultsShareAnOutage(t *testing.T) {
 	}
 }
 
-// A projection adds up the episodes of episodes.json, so only one of them may have the outage as its own.
-func TestSharedOutageIsStoredOnce(t *testing.T) {
+// As in the tables, both episodes have the outage. shared_ms says which of them does not have it as its own.
+func TestSharedOutageIsMarkedInEpisodes(t *testing.T) {
 	s := overlapping(5*time.Second, recordtest.Sec(5, 7.5))
 	var own, shared float64
 	for _, o := range episodes.Observe([]analysis.Summary{s}) {
-		own += o.Out.Value
+		own += o.Value(metric.Downtime).Value - float64(o.Shared)
 		shared += float64(o.Shared)
 	}
 	if total := float64(s.Gaps.Total); own != total || shared != total {

@@ -10,6 +10,7 @@ import (
 	"nines/analysis/compare"
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/threshold"
+	"nines/internal/base/table"
 )
 
 // threeOutages returns the summaries of some repeats, each of which has three parts with an outage of 1 s.
@@ -121,10 +122,9 @@ func TestPartsCompareLikeAnUndividedTrial(t *testing.T) {
 // Each part has an outage of 1 s in 12 s, at 200 requests per second.
 func TestRowsOfPartsLeaveOutTheLeadIn(t *testing.T) {
 	for _, part := range threeOutages(t, 1) {
-		row := analysis.Row(&part)
-		if row.Due != 2400 || row.OK != 2200 || row.SuccessRatio != 11.0/12 || row.Throughput != 2200.0/12 {
-			t.Errorf("%s: %d of %d requests, %v good, %v per second", row.Trial, row.OK, row.Due, row.SuccessRatio, row.Throughput)
-		}
+		wantCells(t, part, map[string]string{
+			"requests": "2400", "ok": "2200", "success_ratio": table.Number(11.0 / 12), "throughput_ops_s": table.Number(2200.0 / 12),
+		})
 	}
 }
 

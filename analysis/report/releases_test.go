@@ -57,27 +57,27 @@ var corrected = map[string]string{
 	"ccfdddda/request-log": `resolution_ms|_ops_s(\.mean)?: 40\.06\d*, was 40$`,
 	"a8b8f981/request-log": `_ops_s(\.mean)?: 12\.73\d*, was 12\.59`,
 	// The requests of the later parts included those of their lead-ins.
-	"a8b8f981/parts": `^(summary\.csv\[[12]\]\.\d+ |trials/\S+\.[23]/summary\.json\.(by_kind\[\d\]\.)?)(` + ofRequests + `)`,
-	// There are more columns.
-	"67eee934/search/broken-quorum/linearizable/run": `invalid_metrics`,
+	"a8b8f981/parts": `^(summary\.csv\[[12]\]\.|trials/\S+\.[23]/summary\.json\.(by_kind\[\d\]\.)?)(` + ofRequests + `)`,
+	// The CSV file had a bound on pauses that are no outages, which the tables and the thresholds did not have.
+	"3258aaef/protocols": `gap_max_upper_ms: 0,`,
 	// Only the lost writes of the probes were counted.
-	"f96929b/servers-data-loss": `writes_lost: 247, was 177|writes\.(lost: 247, was 177|acknowledged: 308, was 238)|` + sameLeader,
+	"f96929b/servers-data-loss": `lost_writes: 247, was 177|writes\.(lost: 247, was 177|acknowledged: 308, was 238)|` + sameLeader,
 	"ccfdddda/system-file":      sameLeader,
 }
 
 // A leader that came back counted as a new one.
 const sameLeader = `detect_ms: <nil>`
 
-const ofRequests = `due|ok|counts|throughput|good|(\w+_)?latency|response|service|lag|independent|weak|by_region|success|error_rate|user_uptime|(\w+_)?availability|downtime_(year_)?ms`
+const ofRequests = `due|requests|ok|counts|throughput|good|(\w+_)?latency|response|service|lag|independent|weak|by_region|success|error_rate|user_uptime|(\w+_)?availability|downtime_(year_)?ms`
 
 const lateRequests = `ending: degraded, was unharmed`
 
-const shortPauses = ` gaps:|gap_total_ms|(gaps|\.out\w*|_reach\.\w+)\.(count|total_ms|list)|heal\.gap|_reach\.partial|heal_reach`
+const shortPauses = `csv\S*\.gaps:|gap_total_ms|(read|write)_downtime_ms|(gaps|\.out\w*|_reach\.\w+)\.(count|total_ms|list)|heal\.gap|_reach\.partial|heal_reach`
 
 // The times that derive from outages must stay within the resolution. The fields that describe the meter itself
 // need not.
 const (
-	outageTimes = `(gap|slo|\.out|reach|first_write|all_serve|application|backlog).*_ms$`
+	outageTimes = `(gap|_downtime|slo|\.out|reach|first_write|all_serve|application|backlog).*_ms$`
 	meterFields = `\.(lower_ms|upper_ms|lag_ms|threshold_ms|noise_floor_ms|uncounted|election_timeouts)\b`
 )
 
@@ -155,6 +155,7 @@ func TestReleasedResultsKeepTheirValues(t *testing.T) {
 				}
 				differences = slices.DeleteFunc(differences, regexp.MustCompile(meterFields).MatchString)
 				differences = slices.DeleteFunc(differences, isLongerSLOOutage)
+				differences = slices.DeleteFunc(differences, regexp.MustCompile(`summary\.json\.invalid_metrics`).MatchString) // summary.csv has them
 				if fields := corrected[release+"/"+name]; fields != "" {
 					differences = slices.DeleteFunc(differences, regexp.MustCompile(fields).MatchString)
 				}
@@ -288,12 +289,14 @@ func readJSON(t *testing.T, dir, file string) (value any) {
 	return value
 }
 
-func isUnreleasedColumn(name string) bool {
-	const released = 3 // the metrics of transactions
-	return slices.ContainsFunc(metric.Appended()[released:], func(m metric.Metric) bool { return string(m.ID) == name })
+func todaysColumn(name string) string {
+	if before, unit, isBound := strings.Cut(name, "_upper"); isBound {
+		return results.MigrateMetric(before) + "_upper" + unit
+	}
+	return results.MigrateMetric(name)
 }
 
-// readCSV reads summary.csv as a list of rows, whose cells are keyed by column number and name.
+// readCSV reads summary.csv as a list of rows, whose cells are keyed by today's names of their columns.
 func readCSV(t *testing.T, dir string) (rows []any) {
 	t.Helper()
 	f, err := os.Open(filepath.Join(dir, results.SummaryFile))
@@ -311,10 +314,15 @@ func readCSV(t *testing.T, dir string) (rows []any) {
 			if slices.Contains(proseFields, records[0][i]) {
 				continue
 			}
-			if column := records[0][i]; column == "invalid_metrics" || column == "weak_percentiles" {
-				cell = strings.Join(slices.DeleteFunc(strings.Split(cell, "; "), isUnreleasedColumn), "; ")
+			key := todaysColumn(records[0][i])
+			if key == "invalid_metrics" || key == "weak_percentiles" { // later releases have more metrics
+				for name := range strings.SplitSeq(cell, "; ") {
+					if _, isMetric := metric.Find(todaysColumn(name)); isMetric {
+						row[key+" has "+todaysColumn(name)] = true
+					}
+				}
+				continue
 			}
-			key := fmt.Sprint(i, " ", records[0][i])
 			if x, err := strconv.ParseFloat(cell, 64); err == nil {
 				row[key] = x
 			} else {

@@ -86,7 +86,7 @@ func TestAvailabilityCanBeRecounted(t *testing.T) {
 		"one outage in 4 trials": {[]analysis.Input{healthy, down, healthy, healthy}, "write availability", "97.5%"},
 		"no outage":              {[]analysis.Input{healthy}, "write availability", "over 99.80%"},
 		"down at the end":        {[]analysis.Input{served(failing(15*s, 20*s), unchanged, killed(15*s, 16*s))}, "write availability", "≤ 75.1%"},
-		"no probes":              {[]analysis.Input{unprobed}, "good within 10 s", "85%"},
+		"no probes":              {[]analysis.Input{unprobed}, "success ratio within 10 s", "85%"},
 		"closed without probes":  {[]analysis.Input{closed}, "availability", "not measured"},
 	} {
 		var all []analysis.Summary
@@ -141,7 +141,7 @@ func TestThroughputIsComparedWithTheOfferedLoad(t *testing.T) {
 
 func TestSpeedOfARunThatStartsWithAFault(t *testing.T) {
 	all := analyzed(served(unchanged, unchanged, killed(0, time.Second)))
-	mustSay(t, resultOf(t, all, 0, "p50 latency"), "20.0 ms")
+	mustSay(t, resultOf(t, all, 0, "latency p50"), "20.0 ms")
 }
 
 func TestErrorsWithoutDowntimeAreExplained(t *testing.T) {

@@ -154,7 +154,7 @@ func TestPartialOutageIsVisible(t *testing.T) {
 // In this recording, a server answered 503 at once for 1.5 s of 7 s.
 func TestFailuresAreNotLatency(t *testing.T) {
 	got := recordedSummary(t, "watch")
-	if !regexp.MustCompile(`consistency [\d.]+ ops/s†? \(78\.\d%\) 21\.\d%†? [\d.]+ ms†? [\d.]+ ms`).MatchString(flat(got)) || !regexp.MustCompile(`downtime 1†? 1\.[45]\d s`).MatchString(flat(got)) {
+	if !regexp.MustCompile(`consistency [\d.]+ ops/s†? \(78\.\d%\) 21\.\d%†? [\d.]+ ms†? [\d.]+ ms`).MatchString(flat(got)) || !regexp.MustCompile(`downtime \(gap_total\) 1†? 1\.[45]\d s`).MatchString(flat(got)) {
 		t.Errorf("want an error rate of 21%%, latencies in milliseconds and one outage of 1.5 s:\n%s", got)
 	}
 	mustNotSay(t, got, "> 2 s", "--repeat")

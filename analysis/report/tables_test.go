@@ -161,7 +161,7 @@ func TestNoTableExtrapolatesOrShowsADash(t *testing.T) {
 // Every link from a heading leads to the definition of the metric in that column.
 func TestHeadingsLinkToTheirOwnDefinition(t *testing.T) {
 	page := pageOf(t, "failover")
-	for heading, id := range map[string]metric.ID{"write downtime": metric.WriteDowntime, "write downtime (ms)": metric.WriteDowntime, "fsyncs": metric.SyncsPerOp, "first write after (ms)": metric.FirstWrite} {
+	for heading, id := range map[string]metric.ID{"write downtime": metric.WriteDowntime, "write downtime (ms)": metric.WriteDowntime, "syncs per op": metric.SyncsPerOp, "first write after (ms)": metric.FirstWrite} {
 		mustSay(t, page, `<a href="#term-`+string(id)+`">`+heading+`</a>`)
 		_, entry, _ := strings.Cut(page, `<dt id="term-`+string(id)+`">`)
 		if entry, _, _ = strings.Cut(entry, "</dd>"); !strings.Contains(entry, id.Metric().Definition[1:]) {

@@ -33,7 +33,7 @@ func TestUnprovenLossIsABound(t *testing.T) {
 		s.Facts.Once = true
 		s.Writes = &analysis.Writes{Acknowledged: 2136, Unread: 199, LostUpper: 199}
 		change(&s.Facts)
-		metrics := []string{"lost_writes", "writes_lost"}
+		metrics := []string{"lost_writes"}
 		if s.Facts.Object == bench.Messages {
 			s.Messages = new(loss.Messages)
 			metrics = append(metrics, "lost_messages")

@@ -30,6 +30,7 @@ func ThresholdFlags(ctx context.Context, runs []*results.Run, planned []threshol
 		if err != nil {
 			return nil, err
 		}
+		flags.Thresholds = results.MigrateThresholds(flags.Thresholds)
 		if run.Manifest().ThresholdFlags == nil { // a slice of a series had one list for all its runs
 			flags.Thresholds = slices.DeleteFunc(flags.Thresholds, ofAnotherRun)
 		}
@@ -54,7 +55,7 @@ func ThresholdFlags(ctx context.Context, runs []*results.Run, planned []threshol
 
 // AsThresholds returns the thresholds that give some trials the same verdicts as conditions of --fail-on did.
 func AsThresholds(conditions []string, trials []analysis.Summary) (all []string) {
-	for _, condition := range conditions {
+	for _, condition := range results.MigrateThresholds(conditions) {
 		all = append(all, forTestedSystems(withMedianAndUnit(condition), trials)...)
 	}
 	return all

@@ -141,7 +141,7 @@ func TestWhatIsUnknownDoesNotPass(t *testing.T) {
 	} {
 		expect(x.text, of(with(trial("a", 1, 1000), x.change)), nil, x.want)
 	}
-	expect("out < 5s", of(trial("a", 1, 1000), trial("b", 1)), nil, "pass a", "inconclusive b")
+	expect("full_downtime < 5s", of(trial("a", 1, 1000), trial("b", 1)), nil, "pass a", "inconclusive b")
 	expect("lost_writes = 0", of(trial("a", 1), with(trial("a", 2), func(s *analysis.Summary) { s.Writes = nil })), nil, "inconclusive a: a-2")
 }
 

@@ -139,7 +139,7 @@ func TestNoiseWidensBounds(t *testing.T) {
 				"write_downtime > 7s": Fail, "latency_p50 > 1s": Fail,
 			})
 			for _, id := range []metric.ID{
-				metric.WriteDowntime, metric.LongestOutage, metric.TotalSLOOutage, metric.Outages, metric.LatencyP50, metric.LatencyP90,
+				metric.WriteDowntime, metric.LongestOutage, metric.SLOOutage, metric.Outages, metric.LatencyP50, metric.LatencyP90,
 				metric.LatencyP99, metric.BaselineP99, metric.ErrorRate, metric.SuccessRatio, metric.Throughput, metric.Goodput,
 			} {
 				m := id.Metric()

@@ -192,7 +192,7 @@ func asHeading(text string) error {
 	}
 	var names []string
 	for _, m := range metric.All() {
-		if label := strings.ToLower(m.Label); label != heading && label != heading+" after" {
+		if label := strings.ToLower(m.Label); label != heading && label != heading+" after" && label != "full "+heading {
 			continue
 		}
 		if m.Stream == metric.AllProbes && m.Statistic != metric.Indirect {

@@ -78,7 +78,7 @@ func TestParseRefuses(t *testing.T) {
 		"verdict = wrong",
 		"outcome = recoverd",
 		"gap_max < outcome",
-		"gap_max < 0% of slo_outage_max",
+		"gap_max < 0% of longest_slo_outage",
 	} {
 		_, err := Parse(text)
 		messages.Error(t, text, err)
@@ -131,7 +131,7 @@ func TestCheck(t *testing.T) {
 		{"write_downtime < 5s", unprobed, refused},
 		{"detect < 5s", unprobed, refused},
 		{"write_downtime < 6s", watch, refused},
-		{"out(fault=anything) < 5s", watch, accepted},
+		{"full_downtime(fault=anything) < 5s", watch, accepted},
 	} {
 		c, err := Parse(x.text)
 		if err != nil {
@@ -150,9 +150,9 @@ func TestCheck(t *testing.T) {
 // FuzzParse checks that whatever is accepted has a canonical form, and can be evaluated.
 func FuzzParse(f *testing.F) {
 	for _, seed := range []string{
-		"write_downtime < 5s", "median(out(a, fault=kill(leader))) >= 1m1s", "verdict = ok", "outcome(a)=livelock or unharmed", "gaps 3",
+		"write_downtime < 5s", "median(full_downtime(a, fault=kill(leader))) >= 1m1s", "verdict = ok", "outcome(a)=livelock or unharmed", "gaps 3",
 		"gaps(a) < 50% of gaps(nodes=5)", "error_rate <= baseline + 0.1pp", "error_rate < 110% of baseline", "throughput > baseline - 5%", "gaps({) < 1",
-		"out < baseline + max(10%, 1ms)", "error_rate < baseline - max(1pp, 5%)",
+		"full_downtime < baseline + max(10%, 1ms)", "error_rate < baseline - max(1pp, 5%)",
 	} {
 		f.Add(seed)
 	}
@@ -186,7 +186,7 @@ func TestRepeats(t *testing.T) {
 		perTrial, want int
 	}{
 		{"median(gap_max) < 5s", 1, 6}, {"gap_max < 5s", 20, 6}, {"gap_max(a) < gap_max(b)", 1, 4}, {"verdict = ok", 1, 1},
-		{"median(out) < 5s", 1, 6}, {"median(out) < 5s", 4, 2}, {"out < 5s", 0, 6}, {"outcome = recovered", 20, 1}, {"out(a) < out(b)", 3, 2},
+		{"median(full_downtime) < 5s", 1, 6}, {"median(full_downtime) < 5s", 4, 2}, {"full_downtime < 5s", 0, 6}, {"outcome = recovered", 20, 1}, {"full_downtime(a) < full_downtime(b)", 3, 2},
 	} {
 		parsed, err := Parse(c.text)
 		if got := parsed.Repeats(c.perTrial); err != nil || got != c.want {

@@ -141,7 +141,7 @@ func (c *Threshold) addInjections(all *groups, t *Term, trial *analysis.Summary,
 	}
 	for _, e := range view.NewSystem("", []*analysis.Summary{trial}).Select(func(*analysis.Episode) bool { return true }).Episodes {
 		g := all.of(own.withFault(e.Fault), whole...)
-		if !e.Observed.Bit {
+		if !e.Effective() {
 			g.ineffective++
 			continue
 		}
@@ -247,6 +247,12 @@ func remainder(m *metric.Metric, trial *analysis.Summary) metric.Sample {
 		}
 	}
 	whole := m.Trial(trial)
+	if m.Join == metric.HighestPart { // a maximum is either that of an injection, or all outside them
+		if slices.ContainsFunc(parts, func(v bounded.Value) bool { return v.Estimate >= whole.Estimate }) {
+			return metric.Of(0)
+		}
+		return whole
+	}
 	covered := bounded.Sum(parts)
 	rest := bounded.Observed(max(0, whole.Estimate-covered.Estimate), whole.Censored)
 	rest.Lower = min(rest.Lower, max(0, whole.Lower-covered.Lower))

@@ -26,7 +26,7 @@ func TestOutageThatSpansTwoFaults(t *testing.T) {
 			want[m.ID.Short()+" < 3500ms"] = Pass
 		}
 	}
-	if want["write_slo_outage < 2500ms"] != Fail || want["out < 2500ms"] != Fail {
+	if want["write_slo_outage < 2500ms"] != Fail || want["full_downtime < 2500ms"] != Fail {
 		t.Errorf("the totals are only %v", want)
 	}
 	wantStatuses(t, of(s), want)

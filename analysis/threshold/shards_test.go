@@ -63,7 +63,7 @@ func TestPartialViewWithholdsOnlyDowntime(t *testing.T) {
 			"write_downtime < 1m":         downtime,
 			"median(write_downtime) < 1m": downtime,
 			"gap_max < 1m":                downtime,
-			"out < 1m":                    downtime,
+			"full_downtime < 1m":          downtime,
 			"gaps < 100":                  downtime,
 			"outcome = recovered":         downtime,
 			"any_outage_max <= 1m":        downtime,

@@ -2,10 +2,21 @@ package scenario
 
 import (
 	"fmt"
+
+	"go.yaml.in/yaml/v4"
+
+	"nines/results"
 )
 
 func thresholds(list *[]string) codec {
-	return unless(func() bool { return len(*list) == 0 }, listOf(list, threshold))
+	all := unless(func() bool { return len(*list) == 0 }, listOf(list, threshold))
+	read := all.read
+	all.read = func(d *decoder, path string, n *yaml.Node) {
+		if read(d, path, n); d.checked { // the scenario is that of stored results
+			*list = results.MigrateThresholds(*list)
+		}
+	}
+	return all
 }
 
 func threshold(p *string) codec {

@@ -267,7 +267,7 @@ func TestLostMajorityExcusesNoWrongResults(t *testing.T) {
 	add(62, bench.Sample{Kind: bench.Write, Class: bench.Probe, Key: 9, Arg: 9})
 	add(63, bench.Sample{Kind: bench.Read, Class: bench.Probe, Key: 9})
 	add(101, bench.Sample{Kind: bench.Read, Class: bench.Final, Key: 9})
-	for _, text := range []string{"lost_writes = 0", "writes_lost = 0", "stale_reads = 0", "reads_missed = 0"} {
+	for _, text := range []string{"lost_writes = 0", "stale_reads = 0", "missed_reads = 0"} {
 		o := Judge(in, scenario.Regression{}, []string{text})
 		if !slices.ContainsFunc(o.Symptoms, func(s Symptom) bool { return s.Class == Threshold }) {
 			t.Errorf("%s: got %+v, want a breach", text, o.Symptoms)

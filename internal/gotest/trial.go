@@ -85,14 +85,14 @@ func runTrial(ctx context.Context, x *setup.Spec, cfg trial.Config) (trial.Resul
 
 // whyExcluded explains why a trial does not count as evidence.
 func whyExcluded(s *analysis.Summary) string {
-	switch row := analysis.Row(s); {
+	switch {
 	case s.Verdict == analysis.VerdictIllegal:
 		return describeViolations(s.Checks)
 	case s.Facts.Failure != "":
 		return "the trial failed: " + s.Facts.Failure
 	case !s.Valid:
-		return fmt.Sprintf("the trial is invalid: %v", row.InvalidReasons)
+		return fmt.Sprintf("the trial is invalid: %v", s.DescribeChecks(func(g analysis.Gate) bool { return !g.Pass }))
 	default:
-		return s.NoEvidence() + ": " + row.WhyVerdict
+		return s.NoEvidence() + ": " + s.WhyVerdict()
 	}
 }

@@ -209,9 +209,10 @@ func metricsOf(h *History) string {
 	in := analysis.Input{Facts: h.Facts, Samples: h.Samples, Txns: h.Txns, Faults: h.Faults}
 	in.Facts.Elsewhere = &results.Elsewhere{Due: true}
 	s := analysis.Analyze(in, analysis.Options{})
-	r := analysis.Row(&s)
-	return fmt.Sprint(r.Verdict, r.Due, r.OK, r.Rejected, r.Unknown, r.Dropped, r.Throughput, r.Goodput, r.ResponseP50, r.ResponseMax, r.ServiceP50,
-		r.SuccessRatio, r.IntervalAvailability, r.UserUptime, r.Worst100ms)
+	worst, _ := analysis.WorstAt(s.Windows.Ops, 100*time.Millisecond)
+	c := s.Counts
+	return fmt.Sprint(s.Verdict, c.Due, c.OK, c.Rejected, c.Unknown, c.Dropped, s.Throughput, s.Goodput, s.Response.P50, s.Response.Max, s.Service.P50,
+		s.SuccessRatio, s.IntervalAvailability, s.UserUptime, worst.Ratio)
 }
 
 // A history survives a round trip through EDN, except for dropped operations and for plain operations

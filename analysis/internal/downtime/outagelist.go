@@ -199,22 +199,6 @@ func LongestBounds(o *Outages) (lowest, highest number.MS, why string) {
 // IsOrdinary reports whether an uncounted gap stands for many pauses below the floor.
 func IsOrdinary(g Outage) bool { return g.Reason == reason(outage.Ordinary) }
 
-// UpperBounds returns the most that the total and the longest outage can have been, in ms.
-func UpperBounds(o *Outages) (total, longest float64) {
-	switch {
-	case !o.Measured:
-		return math.NaN(), math.NaN()
-	case Unfinished(o) > 0, OpenIn(o, 0, number.Inf()):
-		return math.Inf(1), math.Inf(1)
-	}
-	for _, g := range slices.Concat(o.List, o.Uncounted) {
-		_, upper := g.bounds()
-		total += float64(upper)
-	}
-	_, highest, _ := LongestBounds(o)
-	return total, float64(max(highest, o.NoiseFloor))
-}
-
 // bounds returns the range of the true length. An outage that no meter has measured, such as that of an incident,
 // has only its length.
 func (g Outage) bounds() (lower, upper number.MS) {

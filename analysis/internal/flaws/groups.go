@@ -1,10 +1,5 @@
 package flaws
 
-import (
-	"iter"
-	"slices"
-)
-
 // A MetricGroup is a set of metrics that react to a flawed measurement in the same way.
 type MetricGroup string
 
@@ -40,27 +35,4 @@ func WorkloadGroups() []MetricGroup {
 // OutageGroups are computed from the probes.
 func OutageGroups() []MetricGroup {
 	return []MetricGroup{Downtime, Duration, OutageCount}
-}
-
-// A Metric is what the packages below package metric know of one of its declarations.
-type Metric struct {
-	ID       string
-	Group    MetricGroup
-	Baseline bool    // it is measured before the first fault
-	Quantile float64 // for a percentile of all requests
-	Bench    string  // its released unit in bench.txt
-}
-
-// Metrics lists the metrics, and the columns of summary.csv that qualify them.
-func Metrics() iter.Seq2[int, Metric] { return slices.All(metrics) }
-
-// GroupOf returns a metric's group, or [All] if it has none, and whether the metric is measured
-// before the first fault.
-func GroupOf(metric string) (group MetricGroup, baseline bool) {
-	for _, m := range metrics {
-		if m.ID == metric {
-			return m.Group, m.Baseline
-		}
-	}
-	return All, false
 }

@@ -15,11 +15,11 @@ import (
 func anyKind() []Metric {
 	const periods = "in which reads, writes or new connections were down"
 	all := []Metric{
-		{ID: "any_outages", Unit: Count, Group: flaws.OutageCount, Label: "outages of any kind", Statistic: Number,
+		{ID: "any_outages", Unit: Count, Group: flaws.OutageCount, Statistic: Number,
 			Definition: "number of periods " + periods},
-		{ID: "any_outage_total_ms", Unit: Milliseconds, Group: flaws.Downtime, Label: "downtime of any kind", Statistic: TotalLength,
+		{ID: "any_outage_total_ms", Unit: Milliseconds, Group: flaws.Downtime, Statistic: TotalLength,
 			Definition: "total length of the periods " + periods},
-		{ID: "any_outage_max_ms", Unit: Milliseconds, Group: flaws.Duration, Label: "longest outage of any kind", Statistic: LongestLength,
+		{ID: "any_outage_max_ms", Unit: Milliseconds, Group: flaws.Duration, Statistic: LongestLength,
 			Definition: "the longest period " + periods},
 	}
 	for i := range all {
@@ -43,13 +43,10 @@ func (st Statistic) ofAnyKind(s *analysis.Summary) Sample {
 		if st == Number {
 			return Of(joined.Count).AsCountOf(&analysis.Outages{Uncounted: Unobserved(&o)})
 		}
-		x := Observed(joined.Total, unfinished(joined))
-		x.Resolution, x.Floor = float64(o.Resolution), floorOf(&o)
 		if st == TotalLength {
-			return x.AsTotalOf(&o, 0, math.Inf(1))
+			return lengthIn(&o, joined.Total).AsTotalOf(&o, 0, math.Inf(1))
 		}
-		x.Value = Observed(joined.Max, x.Censored).Value
-		return x.AsLongestOf(&o)
+		return lengthIn(&o, joined.Max).AsLongestOf(&o)
 	})
 }
 

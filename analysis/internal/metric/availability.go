@@ -17,14 +17,13 @@ const (
 
 // availabilities declares the metrics that restate one of the downtimes among the others.
 func availabilities(others []Metric) []Metric {
-	of := func(id, without ID, label, outage string) Metric {
+	of := func(id, without ID, outage string) Metric {
 		downtime := others[slices.IndexFunc(others, func(m Metric) bool { return m.ID == without })]
 		return Metric{
 			ID:         id,
 			Requires:   downtime.needs(),
 			Unit:       Ratio,
 			Better:     results.More,
-			Label:      label,
 			Group:      downtime.Group,
 			Aggregate:  Pooled, // a rare outage must not vanish in a median
 			Without:    without,
@@ -34,9 +33,9 @@ func availabilities(others []Metric) []Metric {
 	}
 	const unit = "write-availability-%"
 	return []Metric{
-		of(WriteAvailability, WriteDowntime, "write availability", "write").benchmarked(GoUnits{NoFaults: unit, Faults: unit}),
-		of(PublishAvailability, PublishDowntime, "publish availability", "publish"),
-		of(Availability, TotalDowntime, "availability", "full"),
+		of(WriteAvailability, WriteDowntime, "write").benchmarked(GoUnits{NoFaults: unit, Faults: unit}),
+		of(PublishAvailability, PublishDowntime, "publish"),
+		of(Availability, TotalDowntime, "full"),
 	}
 }
 

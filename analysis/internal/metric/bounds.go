@@ -14,12 +14,21 @@ import (
 
 // OutagesOfKind returns the outages of one kind of operation. They are not Measured if no probe had that kind.
 func OutagesOfKind(s *analysis.Summary, kind bench.Kind) *analysis.Outages {
+	return &ofKind(s, kind).Gaps
+}
+
+// SLOOutagesOfKind is like [OutagesOfKind], for the SLO outages.
+func SLOOutagesOfKind(s *analysis.Summary, kind bench.Kind) *analysis.Outages {
+	return &ofKind(s, kind).SLO
+}
+
+func ofKind(s *analysis.Summary, kind bench.Kind) *analysis.KindOut {
 	for i := range s.ByKind {
 		if k := &s.ByKind[i]; k.Kind == kind.String() {
-			return &k.Gaps
+			return k
 		}
 	}
-	return new(analysis.Outages)
+	return new(analysis.KindOut)
 }
 
 // Explains reports whether one of some outages overlaps another outage, and is not shorter by margin or more.

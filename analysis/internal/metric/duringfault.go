@@ -13,11 +13,11 @@ const (
 
 func duringFaults() []Metric {
 	return []Metric{
-		{ID: FaultSuccessRatio, Unit: Ratio, Better: results.More, Group: flaws.SLO, Label: "good requests",
+		{ID: FaultSuccessRatio, Unit: Ratio, Better: results.More, Group: flaws.SLO,
 			Aggregate: Pooled, NeedsOpenLoop: true, GoBench: GoUnits{Faults: "good-%"},
 			Definition: "fraction of the requests scheduled while a fault was active that succeeded within the deadline",
 			Episode:    goodDuring},
-		{ID: FaultErrorRate, Unit: Ratio, Better: results.Less, Group: flaws.Errors, Label: "error rate",
+		{ID: FaultErrorRate, Unit: Ratio, Better: results.Less, Group: flaws.Errors,
 			Aggregate: Pooled, GoBench: GoUnits{Faults: "failed-%"},
 			Definition: "fraction of the requests scheduled while a fault was active that failed",
 			Episode:    errorsDuring},

@@ -31,11 +31,11 @@ func holders() []Metric {
 	}
 	return []Metric{
 		of(Metric{
-			ID: Handovers, Unit: Count, Label: "handovers", Aggregate: Sum,
+			ID: Handovers, Unit: Count, Aggregate: Sum,
 			Definition: "elections of a new holder of the lock, or of the same contender with a new lease",
 		}, func(h *handover.Holders) Sample { return Of(h.Handovers) }),
 		of(Metric{
-			ID: NeedlessHandovers, Unit: Count, Label: "needless handovers", Aggregate: Sum,
+			ID: NeedlessHandovers, Unit: Count, Aggregate: Sum,
 			Definition: "handovers at which the previous holder had not crashed, and was neither paused nor isolated",
 		}, func(h *handover.Holders) Sample {
 			if h.Needless == nil {
@@ -44,7 +44,7 @@ func holders() []Metric {
 			return Of(*h.Needless)
 		}),
 		of(Metric{
-			ID: HolderOverlap, Unit: Milliseconds, Label: "two holders", Join: Added,
+			ID: HolderOverlap, Unit: Milliseconds, Join: Added,
 			Definition: "total time in which two or more contenders believed that they held the lock",
 		}, func(h *handover.Holders) Sample { return Of(h.Overlap) }),
 	}

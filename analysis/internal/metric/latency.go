@@ -1,6 +1,7 @@
 package metric
 
 import (
+	"fmt"
 	"math"
 	"strings"
 
@@ -33,13 +34,23 @@ type percentile struct {
 	requires Need
 }
 
+func percentileAt(q float64) percentile {
+	switch label := fmt.Sprintf("%g", 100*q); q {
+	case 0.5:
+		return percentile{q: q, label: "p50", words: "median"}
+	case 1:
+		return percentile{q: q, label: "max", words: "highest"}
+	default:
+		return percentile{q: q, label: "p" + strings.ReplaceAll(label, ".", ""), words: label + "th percentile"}
+	}
+}
+
+func (p percentile) id(prefix string) ID { return ID(prefix + p.label + "_ms") }
+
+// latencies declares the percentiles of the successful requests.
 func latencies() []Metric {
-	p50 := percentile{q: 0.5, label: "p50", words: "median"}
-	p90 := percentile{q: 0.9, label: "p90", words: "90th percentile"}
-	p95 := percentile{q: 0.95, label: "p95", words: "95th percentile"}
-	p99 := percentile{q: 0.99, label: "p99", words: "99th percentile"}
-	p999 := percentile{q: 0.999, label: "p99.9", words: "99.9th percentile"}
-	highest := percentile{q: 1, label: "max", words: "highest"}
+	p50, p90, p95, p99 := percentileAt(0.5), percentileAt(0.9), percentileAt(0.95), percentileAt(0.99)
+	p999, highest := percentileAt(0.999), percentileAt(1)
 	all := []Metric{
 		p50.overall().in(SpeedTable).benchmarked(GoUnits{NoFaults: "p50-sec"}),
 		p90.overall().benchmarked(GoUnits{NoFaults: "p90-sec"}),
@@ -67,18 +78,15 @@ func latencies() []Metric {
 
 // declare returns what the periods have in common.
 func (p percentile) declare(prefix string) Metric {
-	label := p.label + " latency"
 	requests := "requests"
 	if p.access != "" {
 		prefix += p.access + "_"
-		label = p.access + " " + p.label
 		requests = p.access + "s"
 	}
 	return Metric{
-		ID:       ID(prefix + "latency_" + strings.ReplaceAll(p.label, ".", "") + "_ms"),
+		ID:       p.id(prefix + "latency_"),
 		Unit:     Milliseconds,
 		Better:   results.Less,
-		Label:    label,
 		Group:    groupOfQuantile(p.q),
 		Missing:  TooFewSamples,
 		Requires: p.requires,
@@ -163,9 +171,26 @@ func Latency(all *analysis.Quantiles, q float64) Sample {
 		return None()
 	}
 	all = speed.OfSuccessful(all)
-	value, ok := map[float64]analysis.MS{0.5: all.P50, 0.9: all.P90, 0.95: all.P95, 0.99: all.P99, 0.999: all.P999, 1: all.Max}[q]
-	if !ok || all.N == 0 || math.IsInf(float64(value), 1) { // the percentile is that of a failed request
+	value := quantile(all, q)
+	if all.N == 0 || math.IsInf(float64(value), 1) { // the percentile is that of a failed request
 		return None()
 	}
 	return Of(value)
+}
+
+// quantile returns the recorded q-quantile, or NaN if there is none.
+func quantile(all *analysis.Quantiles, q float64) analysis.MS {
+	value, ok := map[float64]analysis.MS{0.5: all.P50, 0.9: all.P90, 0.95: all.P95, 0.99: all.P99, 0.999: all.P999, 1: all.Max}[q]
+	if !ok {
+		return analysis.MS(math.NaN())
+	}
+	return value
+}
+
+// ResponseQuantile is the quantile of a response time, whose histograms can be merged over trials, and otherwise 0.
+func (m Metric) ResponseQuantile() float64 {
+	if strings.HasPrefix(string(m.ID), "response_") {
+		return m.Quantile
+	}
+	return 0
 }

@@ -43,11 +43,10 @@ func (id ID) ForMessages() ID {
 }
 
 func messages() []Metric {
-	renamed := func(m Metric, id ID, label, definition string) Metric {
+	renamed := func(m Metric, id ID, definition string) Metric {
 		trial, episode := m.Trial, m.Episode
-		m.ID, m.Label, m.Definition = id, label, definition
+		m.ID, m.Definition = id, definition
 		m.Requires |= Broker
-		m.Details = nil
 		m.GoBench = GoUnits{}
 		m.Trial = func(s *analysis.Summary) Sample {
 			if s.Messages == nil || s.Watchers != nil {
@@ -76,15 +75,15 @@ func messages() []Metric {
 		m.Episode = func(e *Episode) Sample { return orNone(e.Messages) }
 		return m
 	}
-	count := func(id ID, label, definition string, read func(*loss.Messages) int) Metric {
-		declared := Metric{ID: id, Unit: Count, Label: label, Definition: definition, Aggregate: Sum, Tables: MessageFaultTable}
+	count := func(id ID, definition string, read func(*loss.Messages) int) Metric {
+		declared := Metric{ID: id, Unit: Count, Definition: definition, Aggregate: Sum, Tables: MessageFaultTable}
 		declared.Group = flaws.Record
 		declared.Safety = true
 		return of(declared, func(m *loss.Messages) Sample { return Of(read(m)) })
 	}
-	endToEnd := func(id ID, label string, q float64, which string, join Join) Metric {
+	endToEnd := func(id ID, q float64, which string, join Join) Metric {
 		m := of(Metric{
-			ID: id, Unit: Milliseconds, Label: label, Missing: TooFewSamples, Group: groupOfQuantile(q), Join: join,
+			ID: id, Unit: Milliseconds, Missing: TooFewSamples, Group: groupOfQuantile(q), Join: join,
 			Definition: which + " time from the scheduled send time of a message until its first delivery, or of a write until a watcher had its value or a later one, over the whole measured period",
 		}, func(m *loss.Messages) Sample {
 			if m.EndToEnd == nil {
@@ -96,17 +95,17 @@ func messages() []Metric {
 		return m
 	}
 	return []Metric{
-		renamed(writeDowntime(), PublishDowntime, "publish downtime", "total time in which no node confirmed a message"+untilNext),
-		renamed(readDowntime(), DeliveryDowntime, "delivery downtime", "total time in which no new message reached a consumer, also because none could be published"+untilNext),
-		renamed(lostWrites(), LostMessages, "lost messages", "confirmed messages that were never delivered; a lower bound unless the broker reported that it held no more").in(MessageFaultTable),
-		count(DuplicatedMessages, "duplicated", "deliveries of a message that had been delivered before, or of an event to the same watcher", func(m *loss.Messages) int { return m.Duplicated }),
-		count(ReorderedMessages, "reordered", "messages that a consumer received after a later one of the same publisher, or events that a watcher received after a later one", func(m *loss.Messages) int { return m.Reordered }),
-		count(UnexpectedMessages, "unexpected", "deliveries of a message or an event that was damaged, rejected or never sent", func(m *loss.Messages) int { return m.Unexpected }),
-		endToEnd(EndToEndP50, "p50 end to end", 0.5, "median", Percentile),
-		endToEnd(EndToEndP99, "p99 end to end", 0.99, "99th percentile of the", Percentile),
-		endToEnd(EndToEndMax, "max end to end", 1, "longest", HighestPart),
+		renamed(writeDowntime(), PublishDowntime, "total time in which no node confirmed a message"+untilNext),
+		renamed(readDowntime(), DeliveryDowntime, "total time in which no new message reached a consumer, also because none could be published"+untilNext),
+		renamed(lostWrites(), LostMessages, "confirmed messages that were never delivered; a lower bound unless the broker reported that it held no more").in(MessageFaultTable),
+		count(DuplicatedMessages, "deliveries of a message that had been delivered before, or of an event to the same watcher", func(m *loss.Messages) int { return m.Duplicated }),
+		count(ReorderedMessages, "messages that a consumer received after a later one of the same publisher, or events that a watcher received after a later one", func(m *loss.Messages) int { return m.Reordered }),
+		count(UnexpectedMessages, "deliveries of a message or an event that was damaged, rejected or never sent", func(m *loss.Messages) int { return m.Unexpected }),
+		endToEnd(EndToEndP50, 0.5, "median", Percentile),
+		endToEnd(EndToEndP99, 0.99, "99th percentile of the", Percentile),
+		endToEnd(EndToEndMax, 1, "longest", HighestPart),
 		of(Metric{
-			ID: BacklogTime, Unit: Milliseconds, Label: "backlog time", Group: flaws.Duration, Join: HighestPart, Tables: MessageFaultTable, Requires: Broker,
+			ID: BacklogTime, Unit: Milliseconds, Group: flaws.Duration, Join: HighestPart, Tables: MessageFaultTable, Requires: Broker,
 			Definition: "time from the end of the delivery outage, or from the start of the fault if there was none, until every earlier message had been delivered",
 		}, func(m *loss.Messages) Sample { return Of(m.Backlog) }),
 	}

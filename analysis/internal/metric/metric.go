@@ -1,27 +1,20 @@
 // Package metric declares what nines measures: the ID, unit, direction, label and definition of
 // each metric, and how to read it from a trial or from one fault injection.
 //
-// This is the only catalogue of metrics. A new one is an entry in derived.go, or in the file of its subject. Tables,
-// charts, JSON, summary.csv, bench.txt, Go benchmarks, comparisons, thresholds and the reference follow from it.
-// Released functions in the packages that this one imports, such as [results.Figures], return what
-// TestGeneratedTables generates from it.
+// This is the only catalogue of metrics. A new one is an entry in the file of its subject. Tables, charts, summary.csv,
+// episodes.json, bench.txt, Go benchmarks, comparisons, thresholds and the reference follow from it.
 package metric
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
-	"strings"
-	"sync"
 	"time"
 
 	"nines/analysis"
-	"nines/analysis/episodes"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/validity"
-	"nines/internal/base/suggest"
 	"nines/internal/measurement/outage"
 	"nines/results"
 )
@@ -34,7 +27,7 @@ type Metric struct {
 	ID         ID
 	Unit       Unit
 	Better     results.Wish
-	Label      string // a short heading, without the unit
+	Label      string // its name in a sentence; by default the words of its ID: see [Metric.Heading]
 	Definition string // self-contained, without a final full stop
 	Aggregate  Aggregate
 	Join       Join    // for a trial that ran in several parts
@@ -50,8 +43,7 @@ type Metric struct {
 	Group  flaws.MetricGroup // decides which validity checks can affect it; by default, all
 	Tables Table             // the tables of the report that show it
 
-	Details []string // columns of [results.Row] that qualify the metric, and share its validity
-	Bench   string   // its unit in bench.txt, if [analysis.BenchLines] has it too
+	Bench   string // its unit in bench.txt, unless that follows from the ID
 	GoBench GoUnits
 
 	Quantile float64 // for a percentile of all requests, including the failed ones; 1 for their maximum
@@ -92,12 +84,37 @@ type Metric struct {
 	Episode func(*Episode) Sample          // nil if fault injections do not have it
 }
 
+type summary = analysis.Summary
+
+// The periods that definitions refer to.
+const (
+	beforeFaults = ", in the steady state before the first fault"
+	whileActive  = "; for a fault, while it was active"
+	untilNext    = "; for a fault, from its injection to the next fault or the end of the trial"
+)
+
 // An Episode is one injection of a fault.
 type Episode struct {
 	*analysis.Episode
-	Trial    *analysis.Summary
-	Observed *episodes.Observation
+	Trial *analysis.Summary
+	// Unsettled is set if an earlier fault still had an effect: it was active, the service was down, or a node had not
+	// caught up.
+	Unsettled bool
 }
+
+// EpisodesOf returns the injections of a trial, without the faults that its system does not support. A trial that
+// calibrates the checkers has none.
+func EpisodesOf(s *analysis.Summary) (all []Episode) {
+	for i := range s.Episodes {
+		if e := &s.Episodes[i]; e.NA == "" && s.Facts.Expect == "" {
+			all = append(all, Episode{Episode: e, Trial: s, Unsettled: e.Unready || len(e.Behind) > 0 || s.Beside(i) != ""})
+		}
+	}
+	return all
+}
+
+// Effective reports whether the injection demonstrably had an effect. Others count for no metric.
+func (e *Episode) Effective() bool { return e.Error == "" && e.Evidence != "" }
 
 // A Sample is a metric's value in one trial or episode.
 type Sample struct {
@@ -174,6 +191,24 @@ func (m Metric) HasTotal() bool {
 // their trial is not valid.
 func (m Metric) CountsDamage() bool { return m.Aggregate == Sum && m.Better == results.Less }
 
+// Unit is the unit of a metric's values.
+type Unit string
+
+// The units.
+const (
+	Plain        Unit = ""
+	Milliseconds Unit = "ms"
+	Microseconds Unit = "µs"
+	PerSecond    Unit = "op/s"
+	Bytes        Unit = "B"
+	Megabytes    Unit = "MB"
+	KeySeconds   Unit = "key-seconds"
+	Points       Unit = "points" // percentage points
+	Probability  Unit = "p-value"
+	Ratio        Unit = "share" // a fraction of 1, shown as a percentage
+	Count        Unit = "whole"
+)
+
 // Aggregate says how samples are combined.
 type Aggregate int
 
@@ -208,7 +243,8 @@ func (m Metric) FromTrial(read func(*analysis.Summary) Sample) Metric {
 // WithheldIn reports whether the metric must not be shown or compared, because the trial shared the machine.
 func (m Metric) WithheldIn(f *results.Facts) bool { return validity.Withholds(f, m.Group) }
 
-// ChecksAffecting is like [analysis.Summary.ChecksAffecting], but goes by the declared group.
+// ChecksAffecting returns the validity checks that failed or warned, and could have changed one value of the metric by
+// more than 10%. The value is invalid if one of them failed. episode is nil for a value of the whole trial.
 func (m Metric) ChecksAffecting(s *analysis.Summary, episode *analysis.Episode, value float64) []*analysis.Gate {
 	checks := validity.Affecting(&s.Facts, s.Gates, m.impactsIn(s, episode), cmp.Or(m.Group, flaws.All), value)
 	if m.ID == AbortRate { // aborts distort the other rates of errors, but not their own
@@ -253,70 +289,3 @@ func (m Metric) unless(absent func(*analysis.Summary) bool) Metric {
 	}
 	return m
 }
-
-var catalog = sync.OnceValue(func() []Metric {
-	all := slices.Concat(columns(), derived(), latencies(), duringFaults(), messages(), holders(), watchers(), transactions(), operations(), redundancyMetrics(), anyKind(), tuning(), measures())
-	for i, m := range all {
-		m.Group = cmp.Or(m.Group, flaws.All)
-		all[i] = m.overShards().overOperations().withSharedOutages().overMissing().withholding()
-	}
-	return append(all, availabilities(all)...)
-})
-
-// All lists every metric.
-func All() []Metric { return slices.Clone(catalog()) }
-
-// Find looks a metric up by its ID, with or without the unit.
-func Find(name string) (Metric, bool) {
-	at := slices.IndexFunc(catalog(), func(m Metric) bool { return string(m.ID) == name })
-	if at < 0 {
-		at = slices.IndexFunc(catalog(), func(m Metric) bool { return m.ID.Short() == name })
-	}
-	if at < 0 {
-		return Metric{}, false
-	}
-	return catalog()[at], true
-}
-
-// Unknown returns the error for a name that is neither a metric nor one of some other names.
-func Unknown(name string, names ...string) error {
-	for _, m := range catalog() {
-		names = append(names, m.ID.Short())
-	}
-	if near := suggest.Name(name, names); near != "" {
-		return fmt.Errorf("unknown metric %q: did you mean %q? (see: nines list metrics)", name, near)
-	}
-	return fmt.Errorf("unknown metric %q: common ones are write_downtime, error_rate, lost_writes, latency_p99 and throughput (see: nines list metrics)", name)
-}
-
-// Metric returns the declaration. It panics on an undeclared ID; use [Find] for user input.
-func (id ID) Metric() Metric {
-	m, ok := Find(string(id))
-	if !ok {
-		panic("metric " + string(id) + " is not declared")
-	}
-	return m
-}
-
-var unitSuffixes = strings.NewReplacer("_ms ", "", "_ops_s ", "", "_mb ", "", "_us_", "_", " ", "")
-
-// Short is the ID without its unit: response_p99.
-func (id ID) Short() string { return unitSuffixes.Replace(string(id) + " ") }
-
-// Unit is the unit of a metric's values.
-type Unit string
-
-// The units.
-const (
-	Plain        Unit = ""
-	Milliseconds Unit = "ms"
-	Microseconds Unit = "µs"
-	PerSecond    Unit = "op/s"
-	Bytes        Unit = "B"
-	Megabytes    Unit = "MB"
-	KeySeconds   Unit = "key-seconds"
-	Points       Unit = "points" // percentage points
-	Probability  Unit = "p-value"
-	Ratio        Unit = results.Share // a fraction of 1, shown as a percentage
-	Count        Unit = results.Whole
-)

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/analysis/episodes"
 	"nines/analysis/internal/flaws"
 	"nines/results"
 )
@@ -22,20 +21,16 @@ func TestEveryMetricIsDeclaredOnce(t *testing.T) {
 		if m.Label == "" || m.Definition == "" || strings.HasSuffix(m.Definition, ".") || m.Trial == nil && m.Episode == nil {
 			t.Errorf("%s is incomplete: %+v", m.ID, m)
 		}
+		if heading := strings.ToLower(m.Heading()); !strings.Contains(strings.ReplaceAll(heading, " ", "_"), m.ID.Short()) {
+			t.Errorf("the heading of %s is %q", m.ID, heading)
+		}
+		if old := string(m.ID); results.MigrateMetric(old) != old {
+			t.Errorf("stored results mean another metric by %s", old)
+		}
 		for _, name := range []string{string(m.ID), m.ID.Short()} {
 			if found, ok := Find(name); !ok || found.ID != m.ID {
 				t.Errorf("Find(%q) = %s, %v", name, found.ID, ok)
 			}
-		}
-	}
-	for _, f := range results.Figures() {
-		if ID(f.Name).Metric().Trial == nil {
-			t.Errorf("trials do not have %s", f.Name)
-		}
-	}
-	for _, m := range episodes.Measures() {
-		if ID(m.Full()).Metric().Episode == nil {
-			t.Errorf("episodes do not have %s", m.Full())
 		}
 	}
 	if _, ok := Find("no_such_metric"); ok {
@@ -53,10 +48,6 @@ func TestFailuresAreNotLatency(t *testing.T) {
 		if got := id.Metric().Trial(s).Estimate; got != want {
 			t.Errorf("%s = %v, want %v", id, got, want)
 		}
-	}
-	s.Response.Successful = nil // summaries of earlier releases lack this field
-	if got := LatencyP99.Metric().Trial(s).Estimate; !math.IsNaN(got) {
-		t.Errorf("p99 of unknown successful requests = %v", got)
 	}
 }
 

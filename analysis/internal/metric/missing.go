@@ -116,7 +116,10 @@ func (m Metric) withUnknownEnd(x Sample, s *analysis.Summary, episode *analysis.
 
 // likeDowntime returns a sample of the probes that no noise affects, but that an unknown end raises as it does downtime.
 func likeDowntime(s *analysis.Summary, x Sample) Sample {
-	return Metric{Group: flaws.Downtime}.withUnknownEnd(ifProbed(s, x), s, nil)
+	if !s.Gaps.Measured {
+		return None()
+	}
+	return Metric{Group: flaws.Downtime}.withUnknownEnd(x, s, nil)
 }
 
 // possibleDivisions returns how many more outages there could be within these, each long enough to count.

@@ -21,7 +21,6 @@ func operations() []Metric {
 			HasBoundColumn: true,
 			Unit:           Count,
 			Better:         results.Less,
-			Label:          "failed requests",
 			Group:          flaws.Errors,
 			Definition:     "scheduled requests that were rejected, timed out or could not be sent; for a fault, while it was active",
 			Trial:          func(s *analysis.Summary) Sample { return failedRequests(s, &s.Counts) },
@@ -32,11 +31,20 @@ func operations() []Metric {
 			},
 		},
 		{
+			ID:          LeaderChanges,
+			Requires:    Leader,
+			Accumulates: true,
+			Unit:        Count,
+			Better:      results.Less,
+			Definition:  "how often a node became leader in a new term in the measured period; empty for a system without a leader",
+			Trial:       func(s *summary) Sample { return ifCounted(s.Changes) },
+			Episode:     func(e *Episode) Sample { return ifCounted(e.Outcome.Changes) },
+		},
+		{
 			ID:         OperationDuration,
 			Requires:   Operation,
 			Unit:       Milliseconds,
 			Better:     results.Less,
-			Label:      "operation duration",
 			Group:      flaws.Duration,
 			Missing:    NotApplicable,
 			Definition: "time from the first step of a rolling restart or a replacement to the end of its last step, summed if a fault has several",
@@ -45,12 +53,11 @@ func operations() []Metric {
 	}
 }
 
-// leaderChanges is the episode's value of a column of summary.csv.
-func leaderChanges(e *Episode) Sample {
-	if e.Outcome.Changes == nil {
+func ifCounted(n *int) Sample {
+	if n == nil {
 		return None()
 	}
-	return Of(*e.Outcome.Changes)
+	return Of(*n)
 }
 
 // failedRequests counts the requests that make up the error rate.

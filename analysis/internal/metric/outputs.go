@@ -21,17 +21,16 @@ func Summary() []ID {
 	}
 }
 
-// AlwaysCompared lists the metrics that a comparison tests by default, whatever the summary shows. Scripts read their rows.
+// AlwaysCompared lists the metrics that a comparison tests by default, whatever the summary shows.
 func AlwaysCompared() []ID {
-	return []ID{Throughput, ResponseP50, ResponseP99, SuccessRatio, TotalSLOOutage, CPUPerOp}
+	return []ID{Throughput, ResponseP50, ResponseP99, SuccessRatio, SLOOutage, CPUPerOp}
 }
 
 // Rank orders the metrics of the [Summary] as it does, and before all others.
 func (id ID) Rank() int { return slices.Index(append(Summary(), id), id) }
 
-// Appended returns the metrics that summary.csv and bench.txt have after those of the released types. A new one
-// goes last, so that the columns keep their places.
-func Appended() []Metric {
+// Benchmarked returns the metrics that bench.txt has, besides those that declare a unit for it.
+func Benchmarked() []Metric {
 	return Table(0).Metrics(
 		Commits, AbortRate, TxnErrorRate,
 		ErrorRate, LatencyP50, LatencyP95, LatencyP99, LatencyMax,

@@ -27,17 +27,17 @@ func redundancyMetrics() []Metric {
 			Episode: fullRedundancy,
 		},
 		{
-			ID: CatchUp, Unit: Milliseconds, Label: "catch-up after healing", Group: flaws.Duration,
+			ID: CatchUp, Label: "catch up after healing", Unit: Milliseconds, Group: flaws.Duration,
 			Definition: "the part of the time without full redundancy that came after the fault was healed",
 			Episode:    ofRedundancy(catchUp),
 		},
 		{
-			ID: StateTransfers, Unit: Count, Label: "state transfers", Group: flaws.Record,
+			ID: StateTransfers, Unit: Count, Group: flaws.Record,
 			Definition: "snapshots or full resynchronizations that the replicas received after one injection and before the load ended, including failed ones that the system reports",
 			Episode:    ofRedundancy(stateTransfers),
 		},
 		{
-			ID: CatchUpP99, Unit: Milliseconds, Label: "p99 during catch-up", Group: flaws.P99, unaffected: caughtUpAtOnce,
+			ID: CatchUpP99, Unit: Milliseconds, Group: flaws.P99, unaffected: caughtUpAtOnce,
 			Definition: "99th percentile latency of the successful requests that were scheduled from healing until the last replica had caught up",
 			Episode:    ofRedundancy(catchUpP99),
 		},

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/analysis/episodes"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/flaws"
 	"nines/bench"
@@ -92,7 +91,7 @@ func (e *Episode) Streams() []*Episode {
 	for i, own := range totals(e) {
 		asLong := func(shard *Episode) bool { return !(totals(shard)[i] < own) }
 		if !slices.ContainsFunc(all, asLong) {
-			return append(all, &Episode{Episode: e.Episode, Observed: e.Observed, Trial: withoutShards(e.Trial)})
+			return append(all, &Episode{Episode: e.Episode, Trial: withoutShards(e.Trial)})
 		}
 	}
 	return all
@@ -116,19 +115,7 @@ func (e *Episode) ofShard(i int) *Episode {
 			kind.OutSLO = shard.OutWritesSLO
 		}
 	}
-	own := &Episode{Episode: &episode, Trial: trialOfShard(e.Trial, i)}
-	if e.Observed == nil {
-		return own
-	}
-	bound := func(s analysis.Stretches) episodes.Bound {
-		return episodes.Bound{Value: float64(s.Total), Censored: s.Censored}
-	}
-	own.Observed = new(*e.Observed)
-	own.Observed.Out = bound(shard.Out)
-	own.Observed.OutSLO = bound(shard.OutSLO)
-	own.Observed.OutReads = bound(shard.OutReads)
-	own.Observed.OutWrites = bound(shard.OutWrites)
-	return own
+	return &Episode{Episode: &episode, Trial: trialOfShard(e.Trial, i)}
 }
 
 // worstShard returns the outages of the trial for the shard that the episode cost most.

@@ -1,7 +1,6 @@
 package metric
 
 import (
-	"math"
 	"slices"
 
 	"nines/analysis"
@@ -97,24 +96,6 @@ func (st Stream) needs() Need {
 	return Probes
 }
 
-// withOutageBounds gives the value of a whole trial the bounds that follow from the metric's outages.
-func (m Metric) withOutageBounds(x Sample, s *analysis.Summary) Sample {
-	o := m.Stream.In(s)
-	if !o.Measured {
-		return x
-	}
-	if m.Statistic == Number {
-		return x.AsCountOf(o)
-	}
-	x.Value = x.CensoredIf(unfinished(o))
-	x.Resolution = float64(o.Resolution)
-	x.Floor = floorOf(o)
-	if m.Statistic == LongestLength {
-		return x.AsLongestOf(o)
-	}
-	return x.AsTotalOf(o, 0, math.Inf(1))
-}
-
 // WholeTrial returns the value of a total time over a whole trial, even if only injections have the metric.
 func (m Metric) WholeTrial(s *analysis.Summary) Sample {
 	if m.Trial == nil {
@@ -128,7 +109,7 @@ func (m Metric) LongestOutage(s *analysis.Summary) Sample {
 	if len(s.ByShard) > 0 {
 		return Highest(Streams(s), m.LongestOutage)
 	}
-	// In the summary of an earlier release, the outages of one kind do not include the full outages.
+	// The outages of one kind include the full outages, which all probes together resolve more finely.
 	own, full := m.covered(m.Stream, s), m.covered(m.Stream.BothKinds(), s)
 	if !m.Stream.includesFullOutages(s) {
 		full = own

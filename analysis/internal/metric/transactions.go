@@ -22,7 +22,7 @@ func Transactional(f *results.Facts) bool {
 }
 
 func transactions() []Metric {
-	fraction := func(id ID, label, definition string, part func(*analysis.Counts) uint64) Metric {
+	fraction := func(id ID, definition string, part func(*analysis.Counts) uint64) Metric {
 		read := func(s *analysis.Summary, c *analysis.Counts) Sample {
 			if !Transactional(&s.Facts) || c == nil || c.Due == 0 || c.Aborted+c.Refused < c.Rejected {
 				return None()
@@ -34,7 +34,6 @@ func transactions() []Metric {
 			Requires:   Transactions,
 			Unit:       Ratio,
 			Better:     results.Less,
-			Label:      label,
 			Aggregate:  Pooled,
 			Group:      flaws.Errors,
 			Tables:     TransactionTable,
@@ -45,9 +44,9 @@ func transactions() []Metric {
 	}
 	return []Metric{
 		commits(),
-		fraction(AbortRate, "aborts", "the system rolled back, such as for a conflict, an overdraft or a missing vote",
+		fraction(AbortRate, "the system rolled back, such as for a conflict, an overdraft or a missing vote",
 			func(c *analysis.Counts) uint64 { return c.Aborted }),
-		fraction(TxnErrorRate, "other errors", "failed without an abort, such as on a refused connection or a timeout",
+		fraction(TxnErrorRate, "failed without an abort, such as on a refused connection or a timeout",
 			func(c *analysis.Counts) uint64 { return c.Due - c.OK - c.Aborted }),
 	}
 }
@@ -58,7 +57,6 @@ func commits() Metric {
 		Requires:   Transactions,
 		Unit:       PerSecond,
 		Better:     results.More,
-		Label:      "commits",
 		Group:      flaws.Throughput,
 		Tables:     TransactionTable,
 		Definition: "committed transactions per second over the measured period, including those that only read",

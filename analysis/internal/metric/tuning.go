@@ -14,7 +14,7 @@ const (
 
 func tuning() []Metric {
 	return []Metric{
-		{ID: UnnecessaryElections, Better: results.Less, Label: "unnecessary elections per hour", Aggregate: Pooled, Missing: NotApplicable,
+		{ID: UnnecessaryElections, Better: results.Less, Aggregate: Pooled, Missing: NotApplicable,
 			Requires:   Leader,
 			Group:      flaws.OutageCount, // each election is a short outage, so the same flaws affect both counts
 			Definition: "leader changes per hour that replaced a running leader which had a running quorum, and that no fault asked for",
@@ -27,7 +27,7 @@ func tuning() []Metric {
 				x.Base = hours
 				return x
 			}},
-		{ID: OrphanedInDoubt, Unit: Milliseconds, Better: results.Less, Label: "orphaned time in doubt", Missing: NotApplicable,
+		{ID: OrphanedInDoubt, Unit: Milliseconds, Better: results.Less, Missing: NotApplicable,
 			Requires:   AtomicCommit,
 			Group:      flaws.Duration,
 			Definition: "the longest time for which a participant in atomic commit was in doubt about a transaction whose coordinator the fault hit",

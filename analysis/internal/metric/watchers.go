@@ -23,7 +23,7 @@ func watchers() []Metric {
 	}
 	return []Metric{
 		{
-			ID: SilentlyBehind, Unit: Milliseconds, Better: results.Less, Group: flaws.Downtime, Label: "time silently behind",
+			ID: SilentlyBehind, Unit: Milliseconds, Better: results.Less, Group: flaws.Downtime,
 			Stream: WatchedWrites, Statistic: TotalLength,
 			Definition: "total time in which some watcher lacked an acknowledged write and had got no error, in periods longer than the deadline" + untilNext,
 			Trial:      func(s *analysis.Summary) Sample { return OutageTime(WatchedWrites.In(s)) },
@@ -38,7 +38,7 @@ func watchers() []Metric {
 			},
 		},
 		{
-			ID: MissedEvents, Unit: Count, Better: results.Less, Group: flaws.Record, Label: "missed events", Aggregate: Sum, Safety: true,
+			ID: MissedEvents, Unit: Count, Better: results.Less, Group: flaws.Record, Aggregate: Sum, Safety: true,
 			Requires:   Watchers,
 			Definition: "changes that a watcher was guaranteed to receive, and that a later event shows to be missing",
 			Trial:      func(s *analysis.Summary) Sample { return missed(s.Messages, s) },

@@ -129,7 +129,7 @@ func (p *page) changePanels(c *compare.Comparison) (panels []changePanel) {
 		panel := changePanel{Title: pair.Name}
 		for _, x := range section.Changes(pair) {
 			r, verdict := x.Relative, x.Verdict()
-			row := changeRow{Metric: x.Label(), Term: p.term(section.MetricTerm(x.Metric)), Text: Value(x.A) + " → " + Value(x.B), Severity: verdict.Severity,
+			row := changeRow{Metric: x.Metric.Heading(), Term: p.term(section.MetricTerm(x.Metric)), Text: Value(x.A) + " → " + Value(x.B), Severity: verdict.Severity,
 				logs: [3]float64{math.Log1p(r.Estimate), math.Log1p(r.Lo), math.Log1p(r.Hi)}}
 			if row.Drawn = finite(row.logs[0]) && finite(x.A.Estimate) && finite(x.B.Estimate); x.Result != compare.Nothing {
 				row.Text += ", " + verdict.Text

@@ -128,7 +128,7 @@ func trialViewOf(t *analysis.Summary, n int, tint string, steps []plot.Step, sca
 		sentences = append(sentences, "Downtime was not measured, because the trial had no probes.")
 	case len(all) == 0:
 		sentences = append(sentences, "No full outage was detected.")
-		if upper := analysis.Row(t).GapMaxUpper; upper > 0 && finite(upper) {
+		if upper := metric.LongestOutage.Metric().Trial(t).Upper; upper > 0 && finite(upper) {
 			sentences = append(sentences, "One of up to "+plot.Time(analysis.MS(upper))+" may not have been counted.")
 		}
 	default:

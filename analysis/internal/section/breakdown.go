@@ -51,7 +51,7 @@ func byKind(r *Report) Table {
 			of(metric.UserUptime, func(k *analysis.KindOut) metric.Sample { return metric.Of(k.UserUptime) }),
 			of(metric.EquivalentDowntime, func(k *analysis.KindOut) metric.Sample { return metric.Of(k.Downtime) }),
 			of(metric.TotalDowntime, func(k *analysis.KindOut) metric.Sample { return metric.OutageTime(&k.Gaps) }),
-			of(metric.TotalSLOOutage, func(k *analysis.KindOut) metric.Sample { return metric.OutageTime(&k.SLO) }),
+			of(metric.SLOOutage, func(k *analysis.KindOut) metric.Sample { return metric.OutageTime(&k.SLO) }),
 		}
 	}
 	t := newTable("Availability by operation", 2, nameColumn("system"), nameColumn("operation"))

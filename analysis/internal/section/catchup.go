@@ -63,7 +63,7 @@ func catchUpTable(run *view.Run) Table {
 	if hasRequests {
 		t.Title += ", and requests during the catch-up"
 		t.Columns[first+p99].Heading = "p99 latency"
-		t.Columns = append(t.Columns, metricColumn(metric.BaselineP99.Metric()).headed("p99 before faults"))
+		t.Columns = append(t.Columns, metricColumn(metric.BaselineP99.Metric()))
 		for i := range t.Rows {
 			t.Rows[i] = append(t.Rows[i], usualP99[i])
 		}

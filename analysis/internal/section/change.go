@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/analysis"
 	"nines/analysis/compare"
@@ -59,17 +58,6 @@ func Changes(p *compare.Pair) (all []Change) {
 	}
 	slices.SortStableFunc(all, func(a, b Change) int { return a.Metric.ID.Rank() - b.Metric.ID.Rank() })
 	return all
-}
-
-// Label names the metric with its period, because the metrics of several periods share a label.
-func (c Change) Label() string {
-	switch id := c.Metric.ID; {
-	case id.OfBaseline():
-		return c.Metric.Label + " before faults"
-	case strings.HasPrefix(string(id), "fault_"):
-		return c.Metric.Label + " under faults"
-	}
-	return c.Metric.Label
 }
 
 // thresholdMark follows a verdict that comes from a threshold, and not from the interval beside it.

@@ -40,9 +40,9 @@ func byFault(title string, systems []*view.System, faults []view.Fault, shown []
 				continue
 			}
 			for _, e := range in.Episodes {
-				if !e.Observed.Bit {
+				if !e.Effective() {
 					idle++
-				} else if e.Observed.Unready {
+				} else if e.Unsettled {
 					overlapping++
 				}
 			}
@@ -161,7 +161,8 @@ func RealAgainstVirtual(set episodes.Set) Table {
 	median := func(g *episodes.Group) Cell {
 		var all []metric.Sample
 		for _, o := range g.Used() {
-			all = append(all, metric.Observed(o.Out.Value, o.Out.Censored))
+			down := o.Value(metric.Downtime)
+			all = append(all, metric.Observed(down.Value, down.Censored))
 		}
 		return value(view.MedianOfSamples(metric.Milliseconds, all, view.Validity{Status: view.StatusOf(&analysis.Summary{Verdict: g.Verdict, Valid: g.Valid})}))
 	}
@@ -238,7 +239,7 @@ func (t *Table) eachListed(run *view.Run, step view.Step, visit func(*metric.Epi
 func everyEpisode(run *view.Run, step view.Step) Table {
 	shown := metrics(metric.NewLeader, metric.Downtime, metric.WriteDowntime, metric.ReadDowntime, metric.SuccessRatio, metric.LatencyP99, metric.ErrorRate, metric.Recovery)
 	if run.Any(record.ReportsDoubt) {
-		shown = append(shown, metrics(metric.InDoubt, metric.LockedKeys)...)
+		shown = append(shown, metrics(metric.InDoubtMax, metric.LockedKeys)...)
 	}
 	shown = named(run, shown...)
 	t := newTable("Every episode", 2, nameColumn("trial"), numberColumn("injected at"), nameColumn("nodes"))

@@ -24,9 +24,9 @@ func holderDefinition(id metric.ID) string {
 	case metric.Downtime, metric.TotalDowntime:
 		return "Downtime: time without a working holder, in which no guarded write succeeded."
 	case metric.NeedlessHandovers:
-		return "Needless: the holder was replaced although it was running and connected."
+		return "Needless handovers: the holder was replaced although it was running and connected."
 	case metric.HolderOverlap:
-		return "Two holders: time in which two contenders believed that they held the lock."
+		return "Holder overlap: time in which two contenders believed that they held the lock."
 	}
 	return ""
 }

@@ -61,7 +61,7 @@ func published(r *Report) Table {
 				t.add(systemCell(s), text("outcome"), text(cited.Outcome), outcomeCell(in, true), text(""), text(cited.Source))
 				// A dead node's keys are unavailable under any protocol, so only the time in doubt shows
 				// whether the protocol blocks.
-				if doubt := in.Value(metric.InDoubt.Metric()); doubt.Present() && record.ReportsDoubt(s.Facts()) {
+				if doubt := in.Value(metric.InDoubtMax.Metric()); doubt.Present() && record.ReportsDoubt(s.Facts()) {
 					t.add(systemCell(s), text("longest time in doubt (median)"), text(""), value(doubt), text(""), text(""))
 				}
 				t.note("T is the election timeout.")
@@ -165,10 +165,10 @@ func (t *Table) addSeriesRows(group Cell, s *view.System, fault string) {
 				[]Cell{group, system, text("the same, as published"), exact(metric.Milliseconds, x.published.Seconds()*1000)})
 		}
 	}
-	for _, m := range metrics(metric.InDoubt, metric.WriteDowntime, metric.Downtime, metric.NewLeader) {
+	for _, m := range metrics(metric.InDoubtMax, metric.WriteDowntime, metric.Downtime, metric.NewLeader) {
 		if v := in.Value(m); v.Present() && len(rows) == 0 {
 			label := m.Label
-			if m.ID == metric.InDoubt && record.ReportsDoubt(s.Facts()) { // this, not the outcome, shows whether it blocks
+			if m.ID == metric.InDoubtMax && record.ReportsDoubt(s.Facts()) { // this, not the outcome, shows whether it blocks
 				label, citedOutcomes = label+citedOutcomes, ""
 			}
 			rows = append(rows, []Cell{group, system, text(label), value(v)})

@@ -279,7 +279,7 @@ func outageOverview(run *view.Run, systems []*view.System) Table {
 		for _, s := range systems {
 			visit(s)
 		}
-	}, total, metric.TotalAppDowntime, "")...)
+	}, total, metric.ApplicationDowntime, "")...)
 	if hasMessages(run) {
 		shown = append(shown[:3], metrics(metric.PublishDowntime, metric.DeliveryDowntime)...)
 	}
@@ -365,10 +365,10 @@ func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string
 			} else {
 				t.define("Downtime: time in which no probe, or no request of the workload, succeeded (a full outage).")
 			}
-		case metric.ApplicationDowntime, metric.TotalAppDowntime:
+		case metric.ApplicationDowntime:
 			t.define("Application downtime: time in which no request succeeded through the clients' route (proxy, pool or host list).")
 		case metric.SuccessRatio:
-			t.define("Good requests and latency: of the requests that were scheduled" + errorPeriod + ".")
+			t.define("Success ratio and latency: of the requests that were scheduled" + errorPeriod + ".")
 		case metric.ErrorRate:
 			t.define("Error rate: requests that failed or timed out" + errorPeriod + ".")
 		case metric.PartialOutage:

@@ -61,7 +61,7 @@ func speedTable(r *Report) Table {
 
 func availabilityTable(r *Report) Table {
 	shown := metric.AvailabilityTable.Metrics(metric.SuccessRatio, metric.IntervalAvailability, metric.UserUptime,
-		metric.Outages, metric.LongestOutage, metric.TotalDowntime, metric.TotalSLOOutage)
+		metric.Outages, metric.LongestOutage, metric.TotalDowntime, metric.SLOOutage)
 	t := bySystem(r, "Availability", shown)
 	t.withinTrial(r.Run, 1, func(s *analysis.Summary) number.Range {
 		if s.SuccessBy == "" {
@@ -191,7 +191,7 @@ func latencyBreakdown(s *analysis.Summary) Table {
 	latencies := metrics(metric.LatencyP50, metric.LatencyP90, metric.LatencyP95, metric.LatencyP99, metric.LatencyP999, metric.LatencyMax)
 	t.addColumns(EstimateOnly, append(metrics(metric.ErrorRate), latencies...))
 	service := numberColumn("").defined(ResponseTime.Term())
-	t.Columns = append(t.Columns, service.headed("p50 service time"), service.headed("p99 service time"))
+	t.Columns = append(t.Columns, service.headed("service p50"), service.headed("service p99"))
 	for _, l := range append([]speed.Latency{{Response: s.Response, Service: s.Service}}, s.Latency...) {
 		name := "all"
 		switch {

@@ -167,7 +167,7 @@ func numberColumn(heading string) Column {
 }
 
 func metricColumn(m metric.Metric) Column {
-	return Column{Heading: m.Label, Kind: Number, Term: MetricTerm(m), metric: m.Label}
+	return Column{Heading: m.Heading(), Kind: Number, Term: MetricTerm(m), metric: m.Label}
 }
 
 func (c Column) headed(heading string) Column { c.Heading = heading; return c }

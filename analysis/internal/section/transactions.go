@@ -66,7 +66,7 @@ func transactions(run *view.Run, systems []*view.System) Table {
 // doubtByFault has a row for each fault and a column for each system that reports time in doubt. With a single
 // fault, it would only repeat [transactions].
 func doubtByFault(run *view.Run, systems []*view.System) Table {
-	doubt := metric.InDoubt.Metric()
+	doubt := metric.InDoubtMax.Metric()
 	systems = slices.DeleteFunc(slices.Clone(systems), func(s *view.System) bool { return !s.Value(metric.InDoubtMax.Metric()).Present() })
 	if len(systems) == 0 || len(run.Faults) < 2 {
 		return Table{}

@@ -146,7 +146,7 @@ func inDoubt() Kind {
 	orphaned := ofInjections(metric.OrphanedInDoubt, InChart)
 	return Kind{
 		ID: InDoubt, Axis: "length of the fault", settings: []string{lengthSetting},
-		Measures: []Measure{orphaned, orphaned.largest(InSummary), ofInjections(metric.InDoubt, 0), ofInjections(metric.LockedKeys, 0)},
+		Measures: []Measure{orphaned, orphaned.largest(InSummary), ofInjections(metric.InDoubtMax, 0), ofInjections(metric.LockedKeys, 0)},
 		Note: "A transaction is orphaned if the fault hit its coordinator. " +
 			"Other transactions that need a faulty node wait for its vote until a timeout, with every protocol.",
 		Resolution: "one heartbeat interval",

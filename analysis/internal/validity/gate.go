@@ -10,7 +10,7 @@ type Gate struct {
 	Saw  string `json:"saw"`            // what was observed and the threshold, in whole sentences
 	Do   string `json:"do,omitempty"`   // the remedy, if it failed or warned
 	// Scoped is set if the gate affects only what the summary's impacts list. Any other gate that
-	// failed or warned affects every metric. See analysis.Summary.ChecksAffecting.
+	// failed or warned affects every metric. See [Affecting].
 	Scoped bool `json:"scoped,omitempty"`
 }
 

@@ -218,7 +218,7 @@ func newFaultCell(s *System, f Fault, outage metric.Metric) FaultCell {
 	used := in.ascending(outage)
 	c.Injections = len(used)
 	for _, e := range used {
-		if e.Observed.Unready {
+		if e.Unsettled {
 			c.Unready++
 		}
 		condition := e.ConditionAtHealing()

@@ -43,7 +43,7 @@ func randomFailovers(seed uint64) (all []recordtest.Failover) {
 func TestPartsGiveTheValuesOfAnUndividedTrial(t *testing.T) {
 	// These depend a little on where a history begins: a user is active from its first request, and the operations
 	// that a fault lost are estimated from the rate before the first fault.
-	tolerance := map[metric.ID]float64{"user_uptime": 0.005, "lost_ops": 0.005}
+	tolerance := map[metric.ID]float64{"user_uptime": 0.005, "goodput_shortfall": 0.005}
 	for seed := range testenv.SeedRange(3, 40) {
 		failovers := randomFailovers(seed)
 		undivided := analysis.Analyze(recordtest.Failovers(failovers...), analysis.Options{})

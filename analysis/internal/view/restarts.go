@@ -68,7 +68,7 @@ func (s *System) RestartTime() Value {
 			gap := n.Inject.Gap
 			took := gap.Start + gap.Length - e.HealFrom
 			cameBack := !gap.Censored && took > 0
-			if e.Observed.Bit && cameBack && stoppedBy(e, n.Node) {
+			if e.Effective() && cameBack && stoppedBy(e, n.Node) {
 				all = append(all, Observe(m, metric.Of(took), e.Trial, e.Episode))
 			}
 		}

@@ -12,7 +12,6 @@ import (
 	"sync"
 
 	"nines/analysis"
-	"nines/analysis/episodes"
 	"nines/analysis/internal/metric"
 	"nines/internal/base/faultexpr"
 	"nines/internal/measurement/trialkind"
@@ -202,13 +201,7 @@ type System struct {
 func NewSystem(name string, trials []*analysis.Summary) *System {
 	return &System{Name: name, Trials: trials, episodes: sync.OnceValue(func() (all []metric.Episode) {
 		for _, t := range trials {
-			observed := episodes.Observe([]analysis.Summary{*t})
-			for i := range t.Episodes {
-				if e := &t.Episodes[i]; e.NA == "" && len(observed) > 0 {
-					all = append(all, metric.Episode{Episode: e, Trial: t, Observed: &observed[0].Observation})
-					observed = observed[1:]
-				}
-			}
+			all = append(all, metric.EpisodesOf(t)...)
 		}
 		return all
 	})}
@@ -309,7 +302,7 @@ func (in Injections) Used() ([]metric.Episode, Status) { return in.Behind(metric
 func (in Injections) Value(m metric.Metric) Value {
 	var all []Observation
 	for i := range in.Episodes {
-		if e := &in.Episodes[i]; e.Observed.Bit {
+		if e := &in.Episodes[i]; e.Effective() {
 			x := metric.None()
 			if m.Episode != nil {
 				x = m.Episode(e)

@@ -102,7 +102,7 @@ func scoreOf(r *scorecard.Row) Score {
 		Crash:           faults.scoredUnder(scorecard.Crash, downtime),
 		Partition:       faults.scoredUnder(scorecard.Partition, downtime),
 		PartitionErrors: faults.scoredUnder(scorecard.Partition, metric.ErrorRate.Metric()),
-		InDoubt:         faults.scoredUnder(scorecard.CoordinatorCrash, censoredIf(metric.InDoubt, outlastsFault)),
+		InDoubt:         faults.scoredUnder(scorecard.CoordinatorCrash, censoredIf(metric.InDoubtMax, outlastsFault)),
 
 		MessageCost:   costOf(r, metric.MessagesPerOp),
 		SyncCost:      costOf(r, metric.SyncsPerOp),

@@ -16,7 +16,7 @@ func (s *System) Behind(m metric.Metric) ([]*analysis.Summary, Status) {
 
 // Behind is like [System.Behind], for the injections that took effect.
 func (in Injections) Behind(m metric.Metric) ([]metric.Episode, Status) {
-	effective := slices.DeleteFunc(slices.Clone(in.Episodes), func(e metric.Episode) bool { return !e.Observed.Bit })
+	effective := slices.DeleteFunc(slices.Clone(in.Episodes), func(e metric.Episode) bool { return !e.Effective() })
 	return behind(m, effective, func(e metric.Episode) Observation { return Observe(m, m.Episode(&e), e.Trial, e.Episode) })
 }
 

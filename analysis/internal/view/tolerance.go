@@ -65,7 +65,7 @@ func (r *Run) ToleranceSweeps() (maps []ToleranceSweep) {
 	for _, system := range Group(explored, func(f *results.Facts) string { return analysis.LabelWithout(f, "nodes") }) {
 		m := ToleranceSweep{System: system}
 		for _, s := range Group(system.Trials, func(f *results.Facts) string { return f.System }) {
-			trials, status := s.Behind(metric.TotalSLOOutage.Metric()) // a map also counts the probes within the SLO
+			trials, status := s.Behind(metric.SLOOutage.Metric()) // a map also counts the probes within the SLO
 			m.Status = max(m.Status, status)
 			m.Used = append(m.Used, NewSystem(s.Name, trials))
 			m.Rows = append(m.Rows, toleranceRow(trials))

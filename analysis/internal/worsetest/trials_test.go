@@ -79,11 +79,11 @@ func gates(r *rand.Rand) (all []gate) {
 		{"write_downtime", fmt.Sprint(milliseconds(r, 400, 2000))},
 		{"gap_max", fmt.Sprint(milliseconds(r, 400, 2000))},
 		{"gap_total", fmt.Sprint(milliseconds(r, 400, 2000))},
-		{"out", fmt.Sprint(milliseconds(r, 400, 2000))},
+		{"full_downtime", fmt.Sprint(milliseconds(r, 400, 2000))},
 		{"response_p50", fmt.Sprint(milliseconds(r, 4, 10))},
 		{"response_p99", "1s"},
 		{"error_rate", fmt.Sprint(5+r.IntN(30), "%")},
-		{"writes_lost", fmt.Sprint(1 + r.IntN(3))},
+		{"lost_writes", fmt.Sprint(1 + r.IntN(3))},
 	} {
 		margin := r.IntN(150)
 		all = append(all, gate{threshold: m.name + " < " + m.bound},
@@ -139,7 +139,7 @@ func TestPartlyUnobservedOutageIsNotShortInAComparison(t *testing.T) {
 		}
 		return known.run("run", all)
 	}
-	for _, name := range []string{"write_downtime", "gap_max", "gap_total", "out"} {
+	for _, name := range []string{"write_downtime", "gap_max", "gap_total", "full_downtime"} {
 		g := gate{threshold: name + " <= 150% of baseline"}
 		if ok, detail := g.passes(t, run(300*time.Millisecond, 0), run(1500*time.Millisecond, 1400*time.Millisecond)); ok {
 			t.Errorf("%s passes with %s", g.threshold, detail)
@@ -153,7 +153,7 @@ func TestUnobservedRecoveryIsNoBetter(t *testing.T) {
 	run := func(outage, unobserved time.Duration) compare.Run {
 		return known.run("run", []Behavior{{Repeat: 1, Latency: time.Millisecond, Outage: outage, Unobserved: unobserved, Verdict: analysis.VerdictOK}})
 	}
-	for _, name := range []string{"write_downtime", "read_downtime", "gap_max", "gap_total", "out", "out_slo", "slo_outage_total", "write_slo_outage"} {
+	for _, name := range []string{"write_downtime", "read_downtime", "gap_max", "gap_total", "full_downtime", "slo_outage", "write_slo_outage"} {
 		g := gate{threshold: name + " < 1m"}
 		wantNoNewPass(t, []gate{g}, compare.Run{}, run(TrialLength, 0), run(TrialLength, TrialLength), new(tally))
 		if ok, detail := g.passes(t, compare.Run{}, run(0, 2*time.Second)); !ok {

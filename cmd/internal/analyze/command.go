@@ -44,7 +44,7 @@ type Command struct {
 // Help returns the details for nines analyze --help.
 func (*Command) Help() string {
 	return "On a terminal, prints a summary. Otherwise, or with --json, prints the metrics and the consistency verdict as one JSON object, " +
-		"with the columns of summary.csv and the other metrics as keys. See docs/histories.md for the formats." +
+		"with the columns of summary.csv as keys. See docs/histories.md for the formats." +
 		cmdline.Examples(
 			"nines analyze k6.json.gz --threshold 'write_downtime < 5s' --threshold 'partial_outage < 1s' --out report",
 			"nines analyze results.jtl --from 2s --writes 'Order*' --reads '*'",

@@ -199,9 +199,13 @@ func TestUnknownEndHidesNoBreach(t *testing.T) {
 				t.Errorf("%q: %s passes only without --period", faults, bound)
 			}
 		}
-		after := metricsOf(whole)
-		for id, a := range metricsOf(short) {
-			compare(id, float64(a), float64(after[id]))
+		for _, m := range threshold.Metrics() {
+			if a, b := short, whole; m.PerTrial {
+				a.Episodes, b.Episodes = nil, nil
+				before, _ := threshold.Measure(m.ID, []analysis.Summary{a})
+				after, _ := threshold.Measure(m.ID, []analysis.Summary{b})
+				compare(m.ID, before, after)
+			}
 		}
 		for i := range short.Episodes {
 			after := metricsOf(whole, whole.Episodes[i])

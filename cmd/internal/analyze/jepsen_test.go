@@ -37,8 +37,8 @@ func TestNegativeResponses(t *testing.T) {
 			fromFile := analyzed(t, c.code, file, "error_rate < 1%")
 			fromDirectory := analyzed(t, c.code, Request{History: file.Out})
 			for _, got := range []map[string]any{fromFile, fromDirectory} {
-				if got["ok"] != got["due"] || got["gaps"] != 0.0 || got["slo_outage_total_ms"] != 0.0 || got["verdict"] != c.verdict {
-					t.Errorf("%v: %v of %v succeeded, %v outages, verdict %v", got["file"], got["ok"], got["due"], got["gaps"], got["verdict"])
+				if got["ok"] != got["requests"] || got["gaps"] != 0.0 || got["slo_outage_ms"] != 0.0 || got["verdict"] != c.verdict {
+					t.Errorf("%v: %v of %v succeeded, %v outages, verdict %v", got["file"], got["ok"], got["requests"], got["gaps"], got["verdict"])
 				}
 				messages.Check(t, name, notes(got))
 			}
@@ -127,7 +127,7 @@ func TestPauseIsUnobserved(t *testing.T) {
 					t.Error(err)
 				}
 				metrics := printedMetrics(t, &s)
-				for _, metric := range []string{"gap_total_ms", "write_gap_total_ms", "slo_outage_total_ms"} {
+				for _, metric := range []string{"gap_total_ms", "write_downtime_ms", "slo_outage_ms"} {
 					if ms, ok := metrics[metric].(float64); !ok || ms > 1200 || !c.failingAround && ms > 0 {
 						t.Errorf("%s is %v", metric, metrics[metric])
 					}

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/report"
 	"nines/analysis/threshold"
-	"nines/results"
 )
 
 // extraFields are printed in addition to the columns of summary.csv.
@@ -56,12 +56,12 @@ func labelsOf(s *analysis.Summary) []labelFields {
 	return all
 }
 
-// metricsOf returns every metric that a threshold can refer to, for the whole trial or for one of its episodes.
-func metricsOf(s analysis.Summary, episodes ...analysis.Episode) map[string]analysis.MS {
+// metricsOf returns every metric that one episode of a trial has.
+func metricsOf(s analysis.Summary, e analysis.Episode) map[string]analysis.MS {
+	s.Episodes = []analysis.Episode{e}
 	all := map[string]analysis.MS{}
 	for _, m := range threshold.Metrics() {
-		if episodes == nil && m.PerTrial || episodes != nil && m.PerInjection {
-			s.Episodes = episodes
+		if m.PerInjection {
 			value, _ := threshold.Measure(m.ID, []analysis.Summary{s})
 			all[m.ID] = analysis.MS(value)
 		}
@@ -69,7 +69,7 @@ func metricsOf(s analysis.Summary, episodes ...analysis.Episode) map[string]anal
 	return all
 }
 
-// printJSON prints the columns of summary.csv, the other metrics and the extra fields as one JSON object.
+// printJSON prints the columns of summary.csv and the extra fields as one JSON object.
 func printJSON(w io.Writer, file string, operations int64, s *analysis.Summary) error {
 	ms := func(d time.Duration) analysis.MS { return analysis.MS(float64(d) / float64(time.Millisecond)) }
 	f := extraFields{
@@ -87,12 +87,8 @@ func printJSON(w io.Writer, file string, operations int64, s *analysis.Summary) 
 			f.Due = "sent"
 		}
 	}
-	others := metricsOf(*s)
-	for _, column := range results.Columns() {
-		delete(others, column.Name)
-	}
 	object := []byte{'{'}
-	for _, part := range []any{analysis.Row(s), others, f} {
+	for _, part := range []any{report.SummaryRow{Summary: s}, f} {
 		fields, err := json.Marshal(part)
 		if err != nil {
 			return fmt.Errorf("print the metrics: %w", err)

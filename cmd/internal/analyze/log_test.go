@@ -74,9 +74,9 @@ func TestOutageWithoutProbes(t *testing.T) {
 		t.Errorf("failures: %v ± %v", got["gap_max_ms"], got["resolution_ms"])
 	}
 	failing.Faults = tempFile(t, "fault,start_ms,end_ms\nkill(n1),1950,5500\n")
-	analyzed(t, exit.OK, failing, "out < 3.2s")
-	analyzed(t, exit.Invalid, failing, "out < 3.05s") // within the resolution
-	analyzed(t, exit.Breached, failing, "out < 2.8s")
+	analyzed(t, exit.OK, failing, "full_downtime < 3.2s")
+	analyzed(t, exit.Invalid, failing, "full_downtime < 3.05s") // within the resolution
+	analyzed(t, exit.Breached, failing, "full_downtime < 2.8s")
 
 	got := analyzed(t, exit.OK, ofText(t, everyTenth(historyHeader, ok, "")))
 	if got["gaps"] != 0.0 || len(got["unobserved"].([]any)) != 1 || !strings.Contains(fmt.Sprint(got["warnings"]), "unobserved") {
@@ -219,7 +219,7 @@ func TestJSONHasEveryMetric(t *testing.T) {
 			t.Errorf("%s occurs %d times; for the fault: %v", m.ID, n, ofFault)
 		}
 	}
-	if math.Abs(got["error_rate"].(float64)-3.0/7) > 1e-9 || got["latency_p50_ms"] != 2.0 || fault["error_rate"] != 1.0 || fault["out_ms"] != 3000.0 {
+	if math.Abs(got["error_rate"].(float64)-3.0/7) > 1e-9 || got["latency_p50_ms"] != 2.0 || fault["error_rate"] != 1.0 || fault["full_downtime_ms"] != 3000.0 {
 		t.Errorf("error rate %v, p50 %v; the fault has %v", got["error_rate"], got["latency_p50_ms"], fault)
 	}
 }

@@ -16,7 +16,7 @@ type Command struct {
 	B       string   `arg:"" optional:"" predictor:"directory" help:"Results directory of the run to compare with the baseline."`
 	By      string   `enum:",system" default:"" placeholder:"system" group:"Comparison:" help:"Compare the systems of one run with each other."`
 	Against string   `placeholder:"SYSTEM" group:"Comparison:" help:"With --by system: the baseline system. Default: the first that supported every fault."`
-	Metric  []string `placeholder:"NAME" group:"Comparison:" help:"Metrics to compare (see: nines list metrics), or all. Default: those that the list shows first."`
+	Metric  []string `placeholder:"NAME" group:"Comparison:" help:"Metrics to compare (see: nines list metrics), or all. Default: those of the summary, and a few others."`
 	cmdline.ThresholdFlags
 	JSON     bool   `xor:"print" group:"Output:" help:"Print the comparison as JSON instead of the summary."`
 	Out      string `placeholder:"FILE" group:"Output:" help:"Also write an HTML page with the differences in setup and both runs side by side. A name that ends in .md gets the Markdown summary instead."`

@@ -21,6 +21,7 @@ import (
 type Command struct {
 	What     string `arg:"" optional:"" predictor:"listed" help:"systems, workloads, arrivals, policies, faults, scenarios, metrics, rates or claims."`
 	Name     string `arg:"" optional:"" predictor:"item" help:"Show the details of this item."`
+	All      bool   `help:"With metrics: list all of them, instead of the most common ones."`
 	Markdown bool   `help:"With faults: print the whole fault reference as Markdown."`
 }
 
@@ -28,12 +29,18 @@ type Command struct {
 func (*Command) Help() string {
 	return "Prints one line per item. Add a name for its details, such as a system's settings or a scenario's YAML. " +
 		"rates and claims print YAML files that you can edit and pass to nines project and nines claims." +
-		cmdline.Examples("nines list systems", "nines list systems etcd", "nines list faults partition", "nines list rates > rates.yaml") +
+		cmdline.Examples("nines list systems", "nines list systems etcd", "nines list faults partition", "nines list metrics --all", "nines list rates > rates.yaml") +
 		cmdline.ExitCodes(nil)
 }
 
 // Run implements the command.
 func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
+	if c.All {
+		if c.What != "metrics" || c.Markdown {
+			return exit.BadInput(errors.New("--all is only for nines list metrics"))
+		}
+		return new(listing.Metrics()).Print(t.Out, c.Name)
+	}
 	if !c.Markdown {
 		rows, err := c.rowsOf(ctx, outside, t.Err)
 		if err != nil {

@@ -242,6 +242,6 @@ func evaluate(t *testing.T, text string, sum *analysis.Summary) threshold.Result
 		t.Fatal(err)
 	}
 	valid := *sum
-	valid.Valid, valid.Gates, valid.InvalidMetrics = true, nil, nil
+	valid.Valid, valid.Gates = true, nil
 	return th.Evaluate([]analysis.Summary{valid}, nil)[0]
 }

@@ -11,7 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"nines/analysis/episodes"
+	"nines/cmd/internal/list/listing"
+
 	"nines/analysis/report"
 	"nines/results"
 )
@@ -56,13 +57,6 @@ func (w *fieldWriter) finish() error {
 }
 
 func (w *fieldWriter) describe(section, field string) string {
-	if strings.HasPrefix(section, "episodes.Figures[") {
-		for _, m := range episodes.Measures() {
-			if m.Full() == field {
-				return sentence(m.Doc)
-			}
-		}
-	}
 	key := section + " " + field
 	if w.used[key] = true; w.texts[key] == "" {
 		w.errs = append(w.errs, fmt.Errorf("resultfields.txt needs a description of %s in [%s]", field, section))
@@ -87,7 +81,7 @@ func (w *fieldWriter) summaryCSV() {
 	w.page.paragraph("One row per trial. A trial that ran in [several parts](../measurement.md#repeated-faults) has a row for each. An empty cell means that the trial has no such value.")
 	var rows [][]string
 	for _, c := range report.SummaryColumns() {
-		rows = append(rows, []string{code(c.Name), sentence(c.Doc)})
+		rows = append(rows, []string{code(c.Name), listing.Sentence(c.Doc)})
 	}
 	w.page.table([]string{"Column", "Description"}, rows)
 }
@@ -174,17 +168,11 @@ func jsonFields(t reflect.Type) (all []jsonField) {
 		switch {
 		case f.Anonymous && name == "":
 			all = append(all, jsonFields(f.Type)...)
+		case strings.HasSuffix(f.Tag.Get("json"), ",embed"): // a map whose keys are fields
+			all = append(all, jsonField{"NAME", f.Type.Elem(), t})
 		case f.IsExported() && name != "-":
 			all = append(all, jsonField{cmp.Or(name, f.Name), f.Type, t})
 		}
 	}
 	return all
-}
-
-// sentence ends a definition with a full stop, and capitalizes it unless it starts with an identifier.
-func sentence(text string) string {
-	if first, _, _ := strings.Cut(text, " "); strings.Trim(first, "abcdefghijklmnopqrstuvwxyz,") == "" && first != "" {
-		text = strings.ToUpper(text[:1]) + text[1:]
-	}
-	return text + "."
 }

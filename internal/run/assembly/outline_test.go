@@ -132,7 +132,7 @@ func TestMetricsOfServers(t *testing.T) {
 	for text, accepted := range map[string][]string{
 		"{systems: [raft]}":                          {"cpu_us_per_op", "syncs_per_op"},
 		"{systems: [etcd]}":                          {"cpu_us_per_op", "server_memory"},
-		"{systems: [{system: etcd, route: hosts}]}":  {"cpu_us_per_op", "server_memory", "app_gap_max"},
+		"{systems: [{system: etcd, route: hosts}]}":  {"cpu_us_per_op", "server_memory", "longest_application_outage"},
 		"{systems: [{system: redis, route: nodes}]}": {"cpu_us_per_op", "server_memory", "stale_reads"},
 		"{systems: [pg2pc], workload: {name: bank}}": {"cpu_us_per_op", "server_memory", "in_doubt_max"},
 		existing: {"connect_downtime", "stale_reads", "in_doubt_max"},
@@ -141,7 +141,7 @@ func TestMetricsOfServers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, name := range []string{"cpu_us_per_op", "syncs_per_op", "server_memory", "app_gap_max", "stale_reads", "in_doubt_max", "connect_downtime"} {
+		for _, name := range []string{"cpu_us_per_op", "syncs_per_op", "server_memory", "longest_application_outage", "stale_reads", "in_doubt_max", "connect_downtime"} {
 			bound, err := threshold.Parse(name + " = 0")
 			if err != nil {
 				t.Fatal(err)

@@ -84,7 +84,7 @@ func downtimes(r *report) table {
 
 // goodRequests shows a system that is up but slow. It suits only faults of a fixed length.
 func goodRequests(r *report) table {
-	t := byFault(r, "good requests")
+	t := byFault(r, "success ratio")
 	t.notes = slices.DeleteFunc(t.notes, func(note string) bool { return strings.HasPrefix(note, "Outage times") })
 	return t
 }
@@ -115,7 +115,7 @@ func redundancy(r *report) table {
 	t := table{columns: []column{{heading: "system"}}, notes: all.notes}
 	for _, cells := range all.rows {
 		if !strings.HasPrefix(cells["fault"], "transfer-leader") {
-			t.set(cells["system"], cells["fault"], cells["without full redundancy"]+" ("+cells["catch-up after healing"]+")")
+			t.set(cells["system"], cells["fault"], cells["without full redundancy"]+" ("+cells["catch up after healing"]+")")
 		}
 	}
 	return t
@@ -144,7 +144,7 @@ func leases(r *report) table {
 	for _, cells := range all.rows {
 		fault, system := cells["fault"], cells["system"]
 		t.set(fault, system, estimatePattern.FindString(cells["write downtime"]))
-		for _, effect := range []string{"needless handovers", "two holders"} {
+		for _, effect := range []string{"needless handovers", "holder overlap"} {
 			occurred := func(other row) bool {
 				return other["fault"] == fault && other[effect] != "0" && other[effect] != "0 ms"
 			}
@@ -184,7 +184,7 @@ func balance(r *report) table {
 	}
 	for _, cells := range all.rows {
 		if slices.Contains(shown, cells["policy"]) && cells["fault"] != "no fault" {
-			t.set(cells["policy"], cells["fault"], cells["good requests"])
+			t.set(cells["policy"], cells["fault"], cells["success ratio"])
 		}
 	}
 	return t

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"nines/analysis"
+	pages "nines/analysis/report"
 	"nines/bench"
 	"nines/results"
 )
@@ -38,7 +39,7 @@ func writeInjections(dir string) error {
 			return nil
 		}
 		var trial analysis.Summary
-		if err := readJSON(name, &trial); err != nil || slices.Contains(trial.InvalidMetrics, "write_slo_outage_total_ms") {
+		if err := readJSON(name, &trial); err != nil || slices.Contains(pages.InvalidMetrics(&trial), "write_slo_outage_ms") {
 			return err
 		}
 		all = addInjections(all, &trial)

@@ -11,11 +11,12 @@ import (
 	"testing"
 
 	"nines/internal/test/testenv"
+	"nines/results"
 )
 
 // The columns of summary.csv on which the published tables rest.
 var repeatedColumns = []string{
-	"verdict", "success_ratio", "fault_success_ratio", "write_downtime_ms", "write_slo_outage_total_ms", "detect_ms",
+	"verdict", "success_ratio", "fault_success_ratio", "write_downtime_ms", "write_slo_outage_ms", "detect_ms",
 	"response_p50_ms", "messages_per_op", "syncs_per_op", "in_doubt_max_ms", "leader_changes",
 }
 
@@ -94,7 +95,7 @@ func readSummary(t *testing.T, name string) map[string]row {
 	for _, record := range records[1:] {
 		cells := row{}
 		for i, name := range records[0] {
-			cells[name] = record[i]
+			cells[results.MigrateMetric(name)] = record[i]
 		}
 		trials[cells["trial"]] = cells
 	}

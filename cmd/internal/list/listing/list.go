@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -36,13 +35,21 @@ func Print(out io.Writer, what, name string, outside ...adapters.System) error {
 	if err != nil {
 		return err
 	}
+	if what == "metrics" && name == "" {
+		topic = CommonMetrics()
+	}
+	return topic.Print(out, name)
+}
+
+// Print prints the list, or the details of the item with that name.
+func (t *Topic) Print(out io.Writer, name string) error {
 	w := &Writer{Width: console.Width(out)}
 	if name == "" {
-		w.overview(&topic)
-	} else if err := w.details(&topic, name); err != nil {
+		w.overview(t)
+	} else if err := w.details(t, name); err != nil {
 		return err
 	}
-	_, err = out.Write(w.Text.Bytes())
+	_, err := out.Write(w.Text.Bytes())
 	return err
 }
 
@@ -61,7 +68,7 @@ func Lookup(what string, outside ...adapters.System) (Topic, error) {
 		return Faults(outside...), nil
 	case "scenarios":
 		return Scenarios()
-	case "metrics", "figures":
+	case "metrics":
 		return Metrics(), nil
 	case "":
 		return Topic{}, exit.BadInput(fmt.Errorf("list what? Choose one of %s", strings.Join(Names(), ", ")))
@@ -77,11 +84,13 @@ func (w *Writer) overview(t *Topic) {
 		for _, item := range g.Items {
 			column = max(column, utf8.RuneCountInString(item.Name)+gap)
 		}
-		w.Paragraph(g.Title + ":")
+		w.Paragraph(strings.Replace(g.Title+":", "?:", "?", 1))
 		for _, item := range g.Items {
 			room := max(20, w.Width-indent-column)
 			summary := item.Summary()
-			if utf8.RuneCountInString(summary) > room {
+			if t.Whole {
+				summary = Sentence(item.Description)
+			} else if utf8.RuneCountInString(summary) > room {
 				summary = strings.TrimRight(humanize.Wrap(summary, room-1)[0], ",;:") + "…"
 			}
 			w.Row(indent, column, item.Name, summary)
@@ -94,20 +103,11 @@ func (w *Writer) overview(t *Topic) {
 
 // details writes everything about one item.
 func (w *Writer) details(t *Topic, name string) error {
-	var all []Item
-	for _, g := range t.Groups {
-		all = append(all, g.Items...)
-	}
-	i := slices.IndexFunc(all, func(item Item) bool { return item.Name == name })
-	if i < 0 { // also accept variants of a name: random(3) for random(2), kill(leader) for kill, gap_max for gap_max_ms
-		stem := func(s string) string { s, _, _ = strings.Cut(s, "("); return strings.TrimSuffix(s, "_ms") }
-		i = slices.IndexFunc(all, func(item Item) bool { return stem(item.Name) == stem(name) })
-	}
-	if i < 0 {
-		names := namesWhere(all, func(item *Item) (string, bool) { return item.Name, true })
+	item := t.find(name)
+	if item == nil {
+		names := namesWhere(t.items(), func(item *Item) (string, bool) { return item.Name, true })
 		return exit.BadInput(fmt.Errorf("list %s: %w", t.Name, bench.UnknownName("name", name, names)))
 	}
-	item := &all[i]
 	w.Paragraph(item.Name + ": " + item.Description + ".")
 	w.section("Usage:", len(item.Forms))
 	for _, form := range item.Forms {

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"nines/analysis/report"
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/run/assembly"
 	"nines/internal/test/golden"
-	"nines/results"
 	"nines/workloads"
 )
 
@@ -28,14 +28,14 @@ func unwrapped(text string) string {
 }
 
 func TestEveryItemHasOneLineAndDetails(t *testing.T) {
-	for _, what := range []string{"systems", "workloads", "arrivals", "policies", "faults", "scenarios", "metrics"} {
+	for _, what := range []string{"systems", "workloads", "arrivals", "policies", "faults", "scenarios"} {
 		topic, err := Lookup(what)
 		if err != nil {
 			t.Fatal(err)
 		}
 		var lines []string
 		for line := range strings.Lines(printed(t, what, "")) {
-			if utf8.RuneCountInString(line) > 100+1 || what != "metrics" && strings.Contains(line, "…") {
+			if utf8.RuneCountInString(line) > 100+1 || strings.Contains(line, "…") {
 				t.Errorf("%s: shorten the first sentence: %s", what, line)
 			}
 			if strings.HasPrefix(line, " ") {
@@ -68,7 +68,7 @@ func TestDetails(t *testing.T) {
 		{"faults", "pause", ": inproc, sandbox, ssh, kubernetes"},
 		{"faults", "voted", ": 2pc, 3pc"},
 		{"scenarios", "steady", "warmup: 5s"},
-		{"figures", "gap_max", "gap_max"},
+		{"metrics", "gap_max", "gap_max"},
 	} {
 		got := printed(t, c.topic, c.name)
 		if !strings.Contains(unwrapped(got), c.lists) {
@@ -76,8 +76,21 @@ func TestDetails(t *testing.T) {
 		}
 		messages.Check(t, c.topic+" "+c.name, got)
 	}
-	for _, c := range results.Columns() {
-		printed(t, "figures", c.Name)
+	for _, c := range report.SummaryColumns() {
+		printed(t, "metrics", c.Name)
+	}
+}
+
+func TestCommonMetricsAreFewAndWhole(t *testing.T) {
+	common := CommonMetrics()
+	if n := len(common.items()); n > 20 {
+		t.Errorf("%d metrics are listed, want at most 20", n)
+	}
+	text := unwrapped(printed(t, "metrics", ""))
+	for _, item := range common.items() {
+		if !strings.Contains(text, Sentence(item.Description)) {
+			t.Errorf("the description of %s is not whole:\n%s", item.Name, text)
+		}
 	}
 }
 

@@ -9,25 +9,23 @@ import (
 	"nines/results"
 )
 
-// Metrics returns the topic for nines list metrics, and for its older name nines list figures.
+const useOfMetrics = "Use a metric in a threshold, as in `--threshold 'write_downtime < 5s'`, or in the `--metric` flag of `nines compare`. " +
+	"The unit suffix is optional."
+
+// Metrics returns every metric, and the other columns of summary.csv.
 func Metrics() Topic {
 	const both, trial, injection = "Per trial and per fault injection", "Per trial", "Per fault injection"
-	const summary = "Compared by default"
-	t := Topic{
-		Name: "metrics", Groups: []Group{{Title: summary}, {Title: both}, {Title: trial}, {Title: injection}},
-		Note: "Use a metric in a threshold, as in `--threshold 'write_downtime < 5s'`. The unit suffix is optional. " +
-			"Every numeric metric also works with the `--metric` flag of `nines compare`.",
-	}
+	t := Topic{Name: "metrics", Groups: []Group{{Title: both}, {Title: trial}, {Title: injection}}, Note: useOfMetrics, Whole: true}
 	metrics := threshold.Metrics()
-	usual := compare.Usual()
 	for _, m := range metrics {
 		item := Item{Name: m.ID, Description: m.Definition}
-		if compared, _ := compare.FindMetric(m.ID); compared.Wish != results.Neither {
-			item.Description = results.Figure{Doc: m.Definition, Wish: compared.Wish}.Meaning()
+		switch compared, _ := compare.FindMetric(m.ID); compared.Wish {
+		case results.Less:
+			item.Description += ". Less is better"
+		case results.More:
+			item.Description += ". More is better"
 		}
 		switch {
-		case slices.ContainsFunc(usual, func(u compare.Metric) bool { return u.Name == m.ID }):
-			t.add(summary, item)
 		case m.PerTrial && m.PerInjection:
 			t.add(both, item)
 		case m.PerTrial:
@@ -42,6 +40,26 @@ func Metrics() Topic {
 	for _, c := range report.SummaryColumns() {
 		if c.Name != "verdict" && !slices.ContainsFunc(metrics, func(m threshold.Metric) bool { return m.ID == c.Name }) {
 			t.add("Other columns of summary.csv", Item{Name: c.Name, Description: c.Doc})
+		}
+	}
+	return t
+}
+
+// CommonMetrics returns the metrics that most users need, by the question that they answer.
+func CommonMetrics() Topic {
+	all := Metrics()
+	t := Topic{Name: "metrics", Note: useOfMetrics + " For the other metrics, add `--all`.", Whole: true}
+	for _, question := range [][]string{
+		{"How long was the service down?", "write_downtime", "read_downtime", "gap_total", "partial_outage", "application_downtime", "connect_downtime", "write_availability"},
+		{"How many requests failed or were late?", "error_rate", "success_ratio"},
+		{"Was data lost or wrong?", "lost_writes", "lost_messages", "stale_reads", "verdict"},
+		{"How did the system recover?", "outcome", "leader_changes", "full_redundancy"},
+		{"How fast was it?", "throughput_ops_s", "latency_p50", "latency_p99", "fault_latency_p99"},
+	} {
+		for _, name := range question[1:] {
+			item := *all.find(name)
+			item.Name = name
+			t.add(question[0], item)
 		}
 	}
 	return t

@@ -1,12 +1,16 @@
 package listing
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // A Topic is one of the lists. The terminal and the reference pages both render it.
 type Topic struct {
 	Name   string // as in nines list NAME
 	Groups []Group
 	Note   string // printed below the list
+	Whole  bool   // the list has whole descriptions, instead of one line for each item
 }
 
 // A Group is a titled part of a topic.
@@ -53,6 +57,28 @@ func (t *Topic) add(title string, item Item) {
 		}
 	}
 	t.Groups = append(t.Groups, Group{title, []Item{item}})
+}
+
+func (t *Topic) items() (all []Item) {
+	for _, g := range t.Groups {
+		all = append(all, g.Items...)
+	}
+	return all
+}
+
+// find returns the item with a name, or nil. It also accepts variants: random(3) for random(2), kill(leader) for kill, and
+// gap_max for gap_max_ms.
+func (t *Topic) find(name string) *Item {
+	all := t.items()
+	i := slices.IndexFunc(all, func(item Item) bool { return item.Name == name })
+	if i < 0 {
+		stem := func(s string) string { s, _, _ = strings.Cut(s, "("); return strings.TrimSuffix(s, "_ms") }
+		i = slices.IndexFunc(all, func(item Item) bool { return stem(item.Name) == stem(name) })
+	}
+	if i < 0 {
+		return nil
+	}
+	return &all[i]
 }
 
 // list returns a fact whose value is a list of names.

@@ -1,0 +1,17 @@
+package results
+
+// Column documents one column of summary.csv.
+type Column struct {
+	Name string `json:"name"`
+	Doc  string `json:"doc"`
+}
+
+// Wish is the direction in which a metric is better.
+type Wish int
+
+// The values of [Wish]: no preference, lower is better, and higher is better.
+const (
+	Neither Wish = iota
+	Less
+	More
+)
