@@ -1,7 +1,6 @@
 package commit
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -95,7 +94,7 @@ func (n *Node) validate(op *bench.Op) error {
 	case bench.Transact:
 		err = kv.ValidateTxn(op.Txn, op.Size)
 		if err == nil && op.Txn.Micros[0].Kind == bench.Scan {
-			err = errors.New("a sharded system does not support scans")
+			err = ErrScan
 		}
 	default:
 		err = fmt.Errorf("%v is not a supported operation", op.Kind)

@@ -143,16 +143,16 @@ func (n *Node) restore(b []byte) error {
 	n.epoch, n.clock, n.applied, n.digest = r.Uint64(), r.Uint64(), r.Uint64(), r.Uint64()
 	for range r.Count(12) {
 		key, size := r.Uint64(), r.Uint32()
-		if r.err == nil && size > 0 && (size < bench.MinValueSize || size > kv.MaxValueSize) { // size 0 is an empty list
-			r.err = fmt.Errorf("%w: key %d has a value of %d bytes", ErrDamaged, key, size)
+		if size > 0 && (size < bench.MinValueSize || size > kv.MaxValueSize) { // size 0 is an empty list
+			r.Failf("key %d has a value of %d bytes", key, size)
 		}
 		n.values[key] = append([]byte(nil), r.Bytes(int(size))...)
 	}
 	for range r.Count(1) {
 		l := r.local()
 		l.Protocol = r.Byte()
-		if r.err != nil {
-			return r.err
+		if r.Failed() {
+			return r.Err()
 		}
 		if err := n.recovered(l); err != nil {
 			return err
@@ -164,8 +164,9 @@ func (n *Node) restore(b []byte) error {
 			n.seen[i].add(r.Uint64(), r.Byte() != 0)
 		}
 	}
-	if r.err != nil {
-		return r.err
+	rest, err := r.Rest()
+	if err != nil {
+		return err
 	}
-	return n.protocol.Restore(r.b)
+	return n.protocol.Restore(rest)
 }

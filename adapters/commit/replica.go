@@ -66,8 +66,8 @@ func (r *Replica) Apply(entry []byte, received int) error {
 	for range in.Count(5) {
 		kind := in.Byte()
 		data := in.Bytes(in.Count(1))
-		if in.err != nil {
-			return in.err
+		if in.Failed() {
+			return in.Err()
 		}
 		if err := n.replay(kind, data); err != nil {
 			return err

@@ -3,9 +3,9 @@ package commit
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
 
 	"nines/adapters/kv"
+	"nines/internal/base/binread"
 )
 
 // Kinds of the node's own records. Sizes in parentheses are in bytes.
@@ -62,73 +62,20 @@ func appendOnce(b []byte, l *Local) []byte {
 	return kv.AppendWrites(AppendTxn(b, l.Txn), l.Writes)
 }
 
-// A Reader decodes records and snapshots. After an error, its methods return zero values.
+// A Reader decodes records and snapshots. Its errors wrap [ErrDamaged].
 type Reader struct {
-	b     []byte
+	binread.Reader
 	nodes int
-	err   error
 }
 
 // NewReader returns a Reader for b, which was written in a cluster of the given size.
-func NewReader(b []byte, nodes int) *Reader { return &Reader{b: b, nodes: nodes} }
-
-// Bytes reads n bytes.
-func (r *Reader) Bytes(n int) []byte {
-	if r.err == nil && len(r.b) < n {
-		r.err = fmt.Errorf("%w: unexpected end of data", ErrDamaged)
-	}
-	if r.err != nil {
-		return nil
-	}
-	b := r.b[:n]
-	r.b = r.b[n:]
-	return b
-}
-
-// Byte reads one byte.
-func (r *Reader) Byte() byte {
-	if b := r.Bytes(1); b != nil {
-		return b[0]
-	}
-	return 0
-}
-
-// Uint64 reads a little-endian uint64.
-func (r *Reader) Uint64() uint64 {
-	if b := r.Bytes(8); b != nil {
-		return binary.LittleEndian.Uint64(b)
-	}
-	return 0
-}
-
-// Uint32 reads a little-endian uint32.
-func (r *Reader) Uint32() uint32 {
-	if b := r.Bytes(4); b != nil {
-		return binary.LittleEndian.Uint32(b)
-	}
-	return 0
-}
-
-// Count reads an element count. It fails if the remaining input cannot hold that many elements of at
-// least size bytes.
-func (r *Reader) Count(size int) int {
-	n := int(r.Uint32())
-	if r.err == nil && n > len(r.b)/size {
-		r.err = fmt.Errorf("%w: too short for %d elements of %d bytes", ErrDamaged, n, size)
-	}
-	if r.err != nil {
-		return 0
-	}
-	return n
-}
+func NewReader(b []byte, nodes int) *Reader { return &Reader{binread.New(b, ErrDamaged), nodes} }
 
 // Node reads a member index.
 func (r *Reader) Node() int {
 	n := int(r.Uint32())
-	if r.err == nil && n >= r.nodes {
-		r.err = fmt.Errorf("%w: node %d of %d", ErrDamaged, n, r.nodes)
-	}
-	if r.err != nil {
+	if n >= r.nodes {
+		r.Failf("node %d of %d", n, r.nodes)
 		return 0
 	}
 	return n
@@ -143,32 +90,13 @@ func (r *Reader) Txn() *Txn {
 	for range r.Count(4) {
 		t.Participants = append(t.Participants, r.Node())
 	}
-	if r.err == nil && len(t.Participants) == 0 {
-		r.err = fmt.Errorf("%w: a transaction without participants", ErrDamaged)
+	if len(t.Participants) == 0 {
+		r.Failf("a transaction without participants")
 	}
 	return t
 }
 
-// Err returns the first decoding error. Unread bytes also count as an error.
-func (r *Reader) Err() error {
-	if r.err == nil && len(r.b) > 0 {
-		r.err = fmt.Errorf("%w: %d trailing bytes", ErrDamaged, len(r.b))
-	}
-	return r.err
-}
-
-func (r *Reader) writes() []kv.Write {
-	if r.err != nil {
-		return nil
-	}
-	writes, rest, err := kv.DecodeWrites(r.b)
-	if err != nil {
-		r.err = fmt.Errorf("%w: %w", ErrDamaged, err)
-		return nil
-	}
-	r.b = rest
-	return writes
-}
+func (r *Reader) writes() []kv.Write { return binread.With(&r.Reader, kv.DecodeWrites) }
 
 func (r *Reader) local() *Local {
 	l := &Local{Txn: r.Txn(), Recovered: true}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"nines/bench"
+	"nines/internal/base/binread"
 	"nines/internal/base/padding"
 )
 
@@ -25,6 +26,21 @@ const (
 
 // ErrEncoding is wrapped by every error about malformed input.
 var ErrEncoding = errors.New("damaged encoding")
+
+// A reader decodes these encodings, and snapshots.
+type reader struct{ binread.Reader }
+
+func newReader(b []byte) reader { return reader{binread.New(b, nil)} }
+
+// count reads the length of a list that has at most the given number of elements, each of at least size bytes.
+func (r *reader) count(size, most int) int {
+	n := r.Count(size)
+	if n > most {
+		r.Failf("%d elements, want at most %d", n, most)
+		return 0
+	}
+	return n
+}
 
 // validValueSize reports whether a key may hold size bytes: a value with its ID, or an empty list.
 func validValueSize(size uint32) bool {
@@ -66,23 +82,23 @@ func AppendMicros(b []byte, micros []bench.Micro, size uint32) []byte {
 // DecodeMicros is the inverse of [AppendMicros]. It accepts only micro-operations that pass
 // [ValidateTxn], and returns the remaining bytes in rest.
 func DecodeMicros(b []byte, size uint32) (micros []bench.Micro, rest []byte, err error) {
-	r := reader{b: b}
+	r := newReader(b)
 	n := r.count(microSize, MaxMicros)
 	micros = make([]bench.Micro, 0, n)
 	for range n {
-		m := bench.Micro{Kind: bench.Kind(r.uint8()), Key: r.uint64(), Expect: r.uint64(), Arg: r.uint64()}
+		m := bench.Micro{Kind: bench.Kind(r.Byte()), Key: r.Uint64(), Expect: r.Uint64(), Arg: r.Uint64()}
 		if writesValue(&m) && size > bench.MinValueSize {
-			r.bytes(int(size) - bench.MinValueSize)
+			r.Bytes(int(size) - bench.MinValueSize)
 		}
 		micros = append(micros, m)
 	}
-	if r.err == nil {
-		r.err = ValidateTxn(&bench.Txn{Micros: micros}, size)
+	if rest, err = r.Rest(); err == nil {
+		err = ValidateTxn(&bench.Txn{Micros: micros}, size)
 	}
-	if r.err != nil {
-		return nil, nil, fmt.Errorf("%w of micro-operations: %w", ErrEncoding, r.err)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%w of micro-operations: %w", ErrEncoding, err)
 	}
-	return micros, b[r.off:], nil
+	return micros, rest, nil
 }
 
 // FoundSize returns the encoded size of micro-operation results.
@@ -110,21 +126,21 @@ func AppendFound(b []byte, found []bench.Found) []byte {
 
 // DecodeFound is the inverse of [AppendFound]. It returns the remaining bytes in rest.
 func DecodeFound(b []byte) (found []bench.Found, rest []byte, err error) {
-	r := reader{b: b}
+	r := newReader(b)
 	found = r.found()
-	if r.err != nil {
-		return nil, nil, fmt.Errorf("%w of transaction results: %w", ErrEncoding, r.err)
+	if rest, err = r.Rest(); err != nil {
+		return nil, nil, fmt.Errorf("%w of transaction results: %w", ErrEncoding, err)
 	}
-	return found, b[r.off:], nil
+	return found, rest, nil
 }
 
 func (r *reader) found() (found []bench.Found) {
 	n := r.count(foundSize, MaxMicros)
 	found = make([]bench.Found, 0, n)
 	for range n {
-		f := bench.Found{Value: r.uint64()}
+		f := bench.Found{Value: r.Uint64()}
 		for range r.count(8, MaxValueSize/8) {
-			f.List = append(f.List, r.uint64())
+			f.List = append(f.List, r.Uint64())
 		}
 		found = append(found, f)
 	}
@@ -155,16 +171,16 @@ func AppendWrites(b []byte, writes []Write) []byte {
 // DecodeWrites is the inverse of [AppendWrites]. It copies the values, and returns the remaining bytes
 // in rest.
 func DecodeWrites(b []byte) (writes []Write, rest []byte, err error) {
-	r := reader{b: b}
+	r := newReader(b)
 	for range r.count(writeSize, MaxMicros) {
-		key, size := r.uint64(), r.uint32()
-		if r.err == nil && !validValueSize(size) {
-			r.err = fmt.Errorf("key %d has a value of %d bytes", key, size)
+		key, size := r.Uint64(), r.Uint32()
+		if !validValueSize(size) {
+			r.Failf("key %d has a value of %d bytes", key, size)
 		}
-		writes = append(writes, Write{key, append([]byte(nil), r.bytes(int(size))...)})
+		writes = append(writes, Write{key, append([]byte(nil), r.Bytes(int(size))...)})
 	}
-	if r.err != nil {
-		return nil, nil, fmt.Errorf("%w of writes: %w", ErrEncoding, r.err)
+	if rest, err = r.Rest(); err != nil {
+		return nil, nil, fmt.Errorf("%w of writes: %w", ErrEncoding, err)
 	}
-	return writes, b[r.off:], nil
+	return writes, rest, nil
 }

@@ -91,18 +91,18 @@ func (s *session) outcomeSize() int {
 }
 
 func (r *reader) outcome() (reply bench.Reply, a abort) {
-	switch end := r.uint8(); end {
+	switch end := r.Byte(); end {
 	case outcomeValue:
-		reply.Value = r.uint64()
+		reply.Value = r.Uint64()
 	case outcomeTxn:
 		reply.Txn = &bench.TxnReply{Found: r.found()}
 	case outcomeAborted:
-		a = abort{r.uint32(), r.uint64()}
-		if r.err == nil && (a.micro == 0 || a.micro > MaxMicros) {
-			r.err = fmt.Errorf("failed micro-operation is number %d, want 1 to %d", a.micro, MaxMicros)
+		a = abort{r.Uint32(), r.Uint64()}
+		if a.micro == 0 || a.micro > MaxMicros {
+			r.Failf("failed micro-operation is number %d, want 1 to %d", a.micro, MaxMicros)
 		}
 	default:
-		r.err = fmt.Errorf("unknown command outcome %d", end)
+		r.Failf("unknown command outcome %d", end)
 	}
 	return reply, a
 }
@@ -116,32 +116,30 @@ func (m *State) Restore(b []byte) error {
 	if got, want := xxhash.Sum64(body), binary.LittleEndian.Uint64(b[len(body):]); got != want {
 		return fmt.Errorf("%w: checksum %016x, want %016x", ErrSnapshot, got, want)
 	}
-	r := reader{b: body, off: len(magic)}
+	r := newReader(body)
+	r.Bytes(len(magic))
 	n := newState(m.sessions.capacity)
-	n.applied, n.digest = r.uint64(), r.uint64()
+	n.applied, n.digest = r.Uint64(), r.Uint64()
 	r.values(n)
 	r.sessions(n)
-	switch {
-	case r.err != nil:
-		return fmt.Errorf("%w: %w", ErrSnapshot, r.err)
-	case r.off != len(body):
-		return fmt.Errorf("%w: %d trailing bytes", ErrSnapshot, len(body)-r.off)
+	if err := r.Err(); err != nil {
+		return fmt.Errorf("%w: %w", ErrSnapshot, err)
 	}
 	*m = *n
 	return nil
 }
 
 func (r *reader) values(m *State) {
-	count, last := r.uint64(), uint64(0)
-	for i := uint64(0); i < count && r.err == nil; i++ {
-		key, size := r.uint64(), r.uint32()
-		if r.err == nil && !validValueSize(size) {
-			r.err = fmt.Errorf("key %d has a value of %d bytes", key, size)
+	count, last := r.Uint64(), uint64(0)
+	for i := uint64(0); i < count && !r.Failed(); i++ {
+		key, size := r.Uint64(), r.Uint32()
+		if !validValueSize(size) {
+			r.Failf("key %d has a value of %d bytes", key, size)
 		}
-		if r.err == nil && i > 0 && key <= last {
-			r.err = fmt.Errorf("key %d after key %d", key, last)
+		if i > 0 && key <= last {
+			r.Failf("key %d after key %d", key, last)
 		}
-		if v := r.bytes(int(size)); v != nil {
+		if v := r.Bytes(int(size)); v != nil {
 			m.values[key] = slices.Clone(v)
 		}
 		last = key
@@ -149,19 +147,19 @@ func (r *reader) values(m *State) {
 }
 
 func (r *reader) sessions(m *State) {
-	count := r.uint64()
-	if r.err == nil && count > uint64(m.sessions.capacity) {
-		r.err = fmt.Errorf("%d sessions, want at most %d", count, m.sessions.capacity)
+	count := r.Uint64()
+	if count > uint64(m.sessions.capacity) {
+		r.Failf("%d sessions, want at most %d", count, m.sessions.capacity)
 	}
-	for i := uint64(0); i < count && r.err == nil; i++ {
-		id, seq := r.uint64(), r.uint64()
+	for i := uint64(0); i < count && !r.Failed(); i++ {
+		id, seq := r.Uint64(), r.Uint64()
 		reply, a := r.outcome()
-		if r.err != nil {
+		if r.Failed() {
 			return
 		}
 		s, found := m.sessions.touch(id)
 		if found || seq == 0 {
-			r.err = fmt.Errorf("session %d is duplicated or has sequence 0", id)
+			r.Failf("session %d is duplicated or has sequence 0", id)
 		}
 		s.seq, s.reply, s.abort = seq, reply, a
 	}

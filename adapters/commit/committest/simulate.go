@@ -21,51 +21,17 @@ import (
 	"nines/internal/test/testenv"
 )
 
-const keys = 8 // number of lists
-
-// appends generates a client's transactions. Each appends its own ID to some lists and reads others.
-type appends struct {
-	rnd  *rand.Rand
-	next uint64
-	step uint64
-}
-
-func (s *appends) Next(op *bench.Op) bool {
-	id := s.next
-	s.next += s.step
-	t := &bench.Txn{}
-	for i, key := range s.rnd.Perm(keys)[:1+s.rnd.IntN(3)] {
-		m := bench.Micro{Kind: bench.Append, Key: uint64(key), Arg: id}
-		if i > 0 && s.rnd.IntN(3) == 0 {
-			m = bench.Micro{Kind: bench.List, Key: uint64(key)}
-		}
-		t.Micros = append(t.Micros, m)
-	}
-	*op = bench.Op{Kind: bench.Transact, Key: t.Micros[0].Key, Arg: id, Size: 8, Txn: t}
-	return true
-}
-
 // World returns a simulated cluster under load, with parameters drawn from seed.
 func World(seed uint64, machine step.New) sim.Config {
 	rnd := rand.New(rand.NewPCG(seed, 7))
-	const clients = 4
 	cfg := sim.Config{
 		Nodes: 2 + rnd.IntN(3), New: machine, Seed: seed, HeartbeatTicks: 2 + rnd.IntN(3), ElectionTicks: 12,
 		Batch:   replica.Batch{SnapshotEvery: uint64(rnd.IntN(3)) * 15},
-		Clients: clients,
-		Source: func(c int) bench.Source {
-			return &appends{rand.New(rand.NewPCG(seed, uint64(c))), uint64(c + 1), clients}
-		},
-		Pause: 8 * time.Millisecond, Duration: 250 * time.Millisecond, Abandon: 500 * time.Millisecond, Settle: 5 * time.Second,
+		Clients: 4,
+		Pause:   8 * time.Millisecond, Duration: 250 * time.Millisecond, Abandon: 500 * time.Millisecond, Settle: 5 * time.Second,
 		Network: sim.Network{Jitter: time.Duration(rnd.IntN(3)) * time.Millisecond},
 	}
-	all := &bench.Txn{}
-	for k := range uint64(keys) {
-		all.Micros = append(all.Micros, bench.Micro{Kind: bench.List, Key: k})
-	}
-	for i := range uint64(cfg.Nodes) {
-		cfg.Finals = append(cfg.Finals, bench.Op{Kind: bench.Transact, Arg: 1<<40 + i, Txn: all})
-	}
+	cfg.Lists(8)
 	return cfg
 }
 

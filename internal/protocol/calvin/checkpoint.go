@@ -54,20 +54,20 @@ func (s *scheduler) appendCheckpoint(b []byte, horizons []horizon) []byte {
 
 func (d *decoder) checkpoint(shards int) checkpoint {
 	c := emptyCheckpoint(shards)
-	c.executed = d.number()
-	c.count = d.number()
-	c.digest = d.number()
-	for left := d.count(); left > 0 && d.err == nil; left-- {
-		key := d.number()
+	c.executed = d.Uint64()
+	c.count = d.Uint64()
+	c.digest = d.Uint64()
+	for left := d.Count(1); left > 0 && !d.Failed(); left-- {
+		key := d.Uint64()
 		value := d.bytes()
 		if len(value) > 0 && len(value) < bench.MinValueSize {
-			d.failf("key %d has a value of %d bytes", key, len(value))
+			d.Failf("key %d has a value of %d bytes", key, len(value))
 		}
 		c.values[key] = slices.Clone(value)
 	}
 	for shard := range c.verdicts {
-		for left := d.count(); left > 0 && d.err == nil; left-- {
-			c.verdicts[shard] = append(c.verdicts[shard], verdict{d.position(), d.byte() != 0})
+		for left := d.Count(1); left > 0 && !d.Failed(); left-- {
+			c.verdicts[shard] = append(c.verdicts[shard], verdict{d.position(), d.Byte() != 0})
 		}
 	}
 	return c

@@ -3,6 +3,7 @@ package calvin
 import (
 	"fmt"
 
+	"nines/adapters/commit"
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
 	"nines/bench"
@@ -54,7 +55,7 @@ func (l *leader) seal() {
 
 func (l *leader) propose(c replica.Call, epoch uint64) error {
 	n := l.node
-	micros, err := microsOf(&c.Op)
+	micros, err := commit.MicrosOf(&c.Op)
 	if err != nil {
 		return fmt.Errorf("%w: %w", bench.ErrRejected, err)
 	}

@@ -24,10 +24,10 @@ const roundsBeforeCopy = 3
 
 // load restores the checkpoint of a snapshot file, and returns the snapshot of Raft.
 func (r *recovery) load(file []byte) ([]byte, error) {
-	d := decoder{rest: file}
+	d := newDecoder(file)
 	snapshot := d.bytes()
 	c := d.checkpoint(r.node.shards)
-	if err := d.end(); err != nil {
+	if err := d.Err(); err != nil {
 		return nil, fmt.Errorf("load the checkpoint: %w", err)
 	}
 	r.node.executeFrom(c)
@@ -88,9 +88,9 @@ func (r *recovery) onRequest(from int, m checkpointRequest) {
 
 func (r *recovery) onResponse(m *checkpointResponse) error {
 	n := r.node
-	d := decoder{rest: m.State}
+	d := newDecoder(m.State)
 	c := d.checkpoint(n.shards)
-	if err := d.end(); err != nil {
+	if err := d.Err(); err != nil {
 		return fmt.Errorf("install a checkpoint: %w", err)
 	}
 	if c.executed > n.scheduler.executed {

@@ -60,7 +60,7 @@ func TestOnlyConflictsWait(t *testing.T) {
 	)
 	wantResults(t, s, 0, 2, 5)
 
-	d := decoder{rest: s.appendCheckpoint(nil, make([]horizon, 2))}
+	d := newDecoder(s.appendCheckpoint(nil, make([]horizon, 2)))
 	if c := d.checkpoint(2); c.executed != 0 || len(c.values[z]) > 0 {
 		t.Errorf("the checkpoint has a part of epoch 1: %+v", c)
 	}

@@ -23,21 +23,21 @@ type stream struct {
 }
 
 func (s *sequencer) Apply(entry []byte, _ int) error {
-	d := decoder{rest: entry}
-	switch kind := d.byte(); kind {
+	d := newDecoder(entry)
+	switch kind := d.Byte(); kind {
 	case entryRequest:
 		at := position{Sequencer: s.node.shard, Index: len(s.open)}
 		s.open = append(s.open, d.transaction(at, len(s.streams)))
 	case entrySeal:
-		if epoch := d.number(); epoch > s.sealed {
+		if epoch := d.Uint64(); epoch > s.sealed {
 			s.seal(epoch)
 		} else {
-			d.failf("epoch %d follows epoch %d", epoch, s.sealed)
+			d.Failf("epoch %d follows epoch %d", epoch, s.sealed)
 		}
 	default:
-		d.failf("an entry of kind %d", kind)
+		d.Failf("an entry of kind %d", kind)
 	}
-	return d.end()
+	return d.Err()
 }
 
 func (s *sequencer) seal(epoch uint64) {
@@ -101,28 +101,28 @@ func appendTxns(b []byte, txns []*transaction) []byte {
 }
 
 func (s *sequencer) Restore(snapshot []byte) error {
-	d := decoder{rest: snapshot}
-	s.sealed = d.number()
+	d := newDecoder(snapshot)
+	s.sealed = d.Uint64()
 	s.open = s.decodeTxns(&d)
 	for shard := range s.streams {
-		s.streams[shard] = stream{released: d.number(), txns: s.decodeTxns(&d)}
+		s.streams[shard] = stream{released: d.Uint64(), txns: s.decodeTxns(&d)}
 		if !slices.IsSortedFunc(s.streams[shard].txns, func(a, b *transaction) int { return cmp.Compare(a.Epoch, b.Epoch) }) {
-			d.failf("the transactions for shard %d are out of order", shard)
+			d.Failf("the transactions for shard %d are out of order", shard)
 		}
 		for _, t := range s.streams[shard].txns {
 			if indexOf(t.parts, shard) < 0 {
-				d.failf("a transaction for shard %d has no key there", shard)
+				d.Failf("a transaction for shard %d has no key there", shard)
 			}
 		}
 	}
-	return d.end()
+	return d.Err()
 }
 
 func (s *sequencer) decodeTxns(d *decoder) (txns []*transaction) {
-	for left := d.count(); left > 0 && d.err == nil; left-- {
+	for left := d.Count(1); left > 0 && !d.Failed(); left-- {
 		t := d.transaction(d.position(), len(s.streams))
 		if t.Sequencer != s.node.shard {
-			d.failf("a transaction of sequencer %d, want %d", t.Sequencer, s.node.shard)
+			d.Failf("a transaction of sequencer %d, want %d", t.Sequencer, s.node.shard)
 		}
 		txns = append(txns, t)
 	}

@@ -2,12 +2,9 @@ package calvin
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"slices"
 
 	"nines/adapters/commit"
-	"nines/adapters/kv"
 	"nines/bench"
 )
 
@@ -48,27 +45,6 @@ type part struct {
 	writes   bool // the paper calls such a participant active
 	mayAbort bool
 }
-
-// microsOf returns an operation as a transaction.
-func microsOf(op *bench.Op) ([]bench.Micro, error) {
-	t := op.Txn
-	switch op.Kind {
-	case bench.Read, bench.Write, bench.CAS:
-		t = &bench.Txn{Micros: []bench.Micro{{Kind: op.Kind, Key: op.Key, Arg: op.Arg, Expect: op.Expect}}}
-	case bench.Transact:
-	default:
-		return nil, fmt.Errorf("%v is not a supported operation", op.Kind)
-	}
-	if err := kv.ValidateTxn(t, op.Size); err != nil {
-		return nil, err
-	}
-	if t.Micros[0].Kind == bench.Scan {
-		return nil, errScan
-	}
-	return t.Micros, nil
-}
-
-var errScan = errors.New("a sharded system does not support scans")
 
 func writes(m bench.Micro) bool { return m.Kind != bench.Read && m.Kind != bench.List }
 

@@ -2,7 +2,6 @@ package epaxos
 
 import (
 	"encoding/binary"
-	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -10,6 +9,7 @@ import (
 	"nines/adapters/disk"
 	"nines/adapters/replica/step"
 	"nines/bench"
+	"nines/internal/base/binread"
 )
 
 // Records and snapshots consist of unsigned varints. A list or a byte string follows its length.
@@ -72,63 +72,40 @@ func (s *snapshot) appendTo(b []byte) []byte {
 }
 
 func decodeSnapshot(b []byte, nodes int) (snapshot, error) {
-	r := reader{rest: b, nodes: nodes}
+	r := newReader(b, nodes)
 	s := snapshot{store: newStore(nodes), executed: r.indexes(), floors: r.indexes()}
-	for left := r.number(); left > 0 && r.err == nil; left-- {
+	for left := r.Uvarint(); left > 0 && !r.Failed(); left-- {
 		in := r.instance()
 		if in.phase != committed {
-			r.fail("instance %d of row %d is executed but not committed", in.index, in.row)
+			r.Failf("instance %d of row %d is executed but not committed", in.index, in.row)
 		}
 		s.beyond = append(s.beyond, in)
 	}
 	r.access(s.store.anyKey)
-	for left := r.number(); left > 0 && r.err == nil; left-- {
-		key := r.number()
+	for left := r.Uvarint(); left > 0 && !r.Failed(); left-- {
+		key := r.Uvarint()
 		it := s.store.item(key)
-		it.content = content{version: r.number(), history: r.number(), value: r.bytes()}
+		it.content = content{version: r.Uvarint(), history: r.Uvarint(), value: r.bytes()}
 		if size := len(it.value); size > 0 && size < bench.MinValueSize {
-			r.fail("key %d has a value of %d bytes, want at least %d", key, size, bench.MinValueSize)
+			r.Failf("key %d has a value of %d bytes, want at least %d", key, size, bench.MinValueSize)
 		}
 		r.access(it.access)
 	}
-	return s, r.end()
+	return s, r.Err()
 }
 
-// A reader decodes the data of a cluster of a known size. After an error it returns zeros.
+// A reader decodes the data of a cluster of a known size.
 type reader struct {
-	rest  []byte
+	binread.Reader
 	nodes int
-	err   error
 }
 
-func (r *reader) fail(format string, args ...any) {
-	if r.err == nil {
-		r.err = fmt.Errorf(format, args...)
-	}
-	r.rest = nil
-}
-
-func (r *reader) end() error {
-	if len(r.rest) > 0 {
-		r.fail("%d trailing bytes", len(r.rest))
-	}
-	return r.err
-}
-
-func (r *reader) number() uint64 {
-	number, size := binary.Uvarint(r.rest)
-	if size <= 0 {
-		r.fail("a number is truncated or too long")
-		return 0
-	}
-	r.rest = r.rest[size:]
-	return number
-}
+func newReader(b []byte, nodes int) reader { return reader{binread.New(b, nil), nodes} }
 
 func (r *reader) atMost(what string, most uint64) uint64 {
-	number := r.number()
+	number := r.Uvarint()
 	if number > most {
-		r.fail("%s %d, want at most %d", what, number, most)
+		r.Failf("%s %d, want at most %d", what, number, most)
 		return 0
 	}
 	return number
@@ -145,32 +122,23 @@ func (r *reader) indexes() []uint64 {
 	return all
 }
 
-func (r *reader) bytes() []byte {
-	size := r.number()
-	if size > uint64(len(r.rest)) {
-		r.fail("a string of %d bytes, but only %d are left", size, len(r.rest))
-		return nil
-	}
-	data := slices.Clone(r.rest[:size])
-	r.rest = r.rest[size:]
-	return data
-}
+func (r *reader) bytes() []byte { return slices.Clone(r.Bytes(int(r.atMost("length", math.MaxInt)))) }
 
 func (r *reader) deps() deps {
-	count := r.number()
+	count := r.Uvarint()
 	if count == 0 {
 		return nil
 	}
 	if count != uint64(r.nodes) {
-		r.fail("dependencies on %d rows, want %d", count, r.nodes)
+		r.Failf("dependencies on %d rows, want %d", count, r.nodes)
 	}
 	return r.indexes()
 }
 
 func (r *reader) ballot() step.Ballot {
-	b := step.Ballot(r.number())
+	b := step.Ballot(r.Uvarint())
 	if b.Node() >= r.nodes {
-		r.fail("ballot %v belongs to none of the %d nodes", b, r.nodes)
+		r.Failf("ballot %v belongs to none of the %d nodes", b, r.nodes)
 	}
 	return b
 }

@@ -43,7 +43,7 @@ func (m audited) Step(in step.Input, out *step.Output) {
 		}
 	}
 	for _, record := range out.Records {
-		r := reader{rest: record.Data, nodes: len(m.rows)}
+		r := newReader(record.Data, len(m.rows))
 		if record.Kind != recordInstance || out.Failed != nil {
 			continue
 		}

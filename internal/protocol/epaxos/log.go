@@ -77,7 +77,7 @@ func (n *node) Recover(s step.Stable) error {
 func (n *node) replay(records []disk.Record) error {
 	latest := map[id]storedInstance{}
 	for k, record := range records {
-		r := reader{rest: record.Data, nodes: len(n.rows)}
+		r := newReader(record.Data, len(n.rows))
 		switch record.Kind {
 		case recordReservation:
 			n.reservation.logged = max(n.reservation.logged, r.index())
@@ -88,9 +88,9 @@ func (n *node) replay(records []disk.Record) error {
 			}
 			latest[s.id] = s
 		default:
-			r.fail("unknown kind %d", record.Kind)
+			r.Failf("unknown kind %d", record.Kind)
 		}
-		if err := r.end(); err != nil {
+		if err := r.Err(); err != nil {
 			return fmt.Errorf("record %d: %w", k+1, err)
 		}
 	}

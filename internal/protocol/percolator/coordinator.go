@@ -1,11 +1,10 @@
 package percolator
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
-	"nines/adapters/kv"
+	"nines/adapters/commit"
 	"nines/adapters/replica"
 	"nines/bench"
 )
@@ -32,30 +31,12 @@ type transaction struct {
 }
 
 func (c *coordinator) begin(call replica.Call) {
-	micros, err := microsOf(&call.Op)
+	micros, err := commit.MicrosOf(&call.Op)
 	if err != nil {
 		call.Complete(bench.Reply{}, fmt.Errorf("%w: %w", bench.ErrRejected, err))
 		return
 	}
 	c.startAttempt(&transaction{call: call, micros: micros, arrived: c.node.Now(), backoff: 1})
-}
-
-func microsOf(op *bench.Op) ([]bench.Micro, error) {
-	txn := op.Txn
-	switch op.Kind {
-	case bench.Read, bench.Write, bench.CAS:
-		txn = &bench.Txn{Micros: []bench.Micro{{Kind: op.Kind, Key: op.Key, Arg: op.Arg, Expect: op.Expect}}}
-	case bench.Transact:
-	default:
-		return nil, fmt.Errorf("%v is not a supported operation", op.Kind)
-	}
-	if err := kv.ValidateTxn(txn, op.Size); err != nil {
-		return nil, err
-	}
-	if txn.Micros[0].Kind == bench.Scan {
-		return nil, errors.New("a sharded system does not support scans")
-	}
-	return txn.Micros, nil
 }
 
 func (t *transaction) isPointRead() bool {

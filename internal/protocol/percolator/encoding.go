@@ -1,9 +1,7 @@
 package percolator
 
 import (
-	"cmp"
 	"encoding/binary"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -94,18 +92,9 @@ func (s *store) encode() []byte {
 }
 
 // A decoder is a reader whose nodes are shards.
-type decoder struct {
-	*commit.Reader
-	invalid error // about the first value that was complete but impossible
-}
+type decoder struct{ *commit.Reader }
 
-func (d *decoder) reject(what string, value int) {
-	if d.invalid == nil {
-		d.invalid = fmt.Errorf("%w: %d is not a valid %s", commit.ErrDamaged, value, what)
-	}
-}
-
-func (d *decoder) err() error { return cmp.Or(d.invalid, d.Err()) }
+func (d *decoder) reject(what string, value int) { d.Failf("%d is not a valid %s", value, what) }
 
 func (d *decoder) timestamp() timestamp { return timestamp(d.Uint64()) }
 
@@ -164,7 +153,7 @@ func decodeEntry(entry []byte, shards int) ([]command, error) {
 			d.reject("kind of command", int(kind))
 		}
 	}
-	return commands, d.err()
+	return commands, d.Err()
 }
 
 func decodeStore(snapshot []byte, shards, now int) (*store, error) {
@@ -185,5 +174,5 @@ func decodeStore(snapshot []byte, shards, now int) (*store, error) {
 		start := d.timestamp()
 		s.records[start] = record{d.outcome(), d.shards()}
 	}
-	return s, d.err()
+	return s, d.Err()
 }
