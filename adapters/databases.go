@@ -57,7 +57,7 @@ func withExistingBroker(s System) System {
 			return started(set)
 		}
 		g := results.Guarantees{Reads: results.NotGuaranteed, Replicated: true, Leaderless: true}
-		return Prepared{Guarantees: ofExistingCluster(g), Fits: func(nodes int) error { return checkEndpoints(set["endpoints"], nodes) }}, nil
+		return prepareExisting(g, set["endpoints"]), nil
 	}
 	s.driver.join = func(e Existing) (server.Server, error) {
 		f, err := sysfile.ParseBuiltin("existing.yaml", []byte("{format: 1, name: "+s.Name+", client: {protocol: amqp}}"))
@@ -96,7 +96,7 @@ func withExistingDatabase(s System, isolation string, join func(wire.Config) (*d
 		if replicaReads {
 			g.Reads, g.LeaderReads = "local", false
 		}
-		return Prepared{Guarantees: ofExistingCluster(g), Fits: func(nodes int) error { return checkEndpoints(set["endpoints"], nodes) }}, err
+		return prepareExisting(g, set["endpoints"]), err
 	}
 	s.driver.join = func(e Existing) (server.Server, error) {
 		return join(wire.Config{

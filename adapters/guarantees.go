@@ -24,12 +24,11 @@ func atMost(g results.Guarantees, level results.DurabilityLevel) results.Guarant
 	return g.WithDurability(level, g.AsyncReplication)
 }
 
-// ofExistingCluster returns the guarantees of an existing cluster of a product whose durability depends
-// on a configuration that nines cannot see.
-func ofExistingCluster(g results.Guarantees) results.Guarantees {
+// prepareExisting describes an existing cluster of a product whose durability depends on its configuration.
+func prepareExisting(g results.Guarantees, endpoints string) Prepared {
 	g = g.WithDurability(results.DurableNever, g.AsyncReplication)
 	g.Durability = asConfigured
-	return g
+	return Prepared{Guarantees: g, Fits: func(nodes int) error { return checkEndpoints(endpoints, nodes) }}
 }
 
 func isOff(value string) bool {

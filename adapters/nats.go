@@ -56,8 +56,7 @@ func prepareNATS(s map[string]string) (Prepared, error) {
 	}
 	g = g.WithDurability(level, false)
 	if s["endpoints"] != "" {
-		g = ofExistingCluster(g)
-		return Prepared{Guarantees: g, Fits: func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) }}, nil
+		return prepareExisting(g, s["endpoints"]), nil
 	}
 	g.Design.Quorum = quorum.Majority()
 	return Prepared{Guarantees: g, OfPower: true, Fits: nats.Fits, Notices: nats.Notices}, nil

@@ -77,8 +77,7 @@ func preparePatroni(s map[string]string) (Prepared, error) {
 	// In synchronous mode a primary without a standby continues alone, but Patroni then promotes no other node.
 	g = g.WithDurability(results.DurableOnPowerLoss, c.Replication == patroni.Asynchronous)
 	if s["endpoints"] != "" {
-		g = ofExistingCluster(g)
-		return Prepared{Guarantees: g, Fits: func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) }}, nil
+		return prepareExisting(g, s["endpoints"]), nil
 	}
 	g.Design.Quorum = quorum.Majority() // that of the etcd cluster which has the leader lock
 	return Prepared{Guarantees: g, Notices: c.TTL}, nil

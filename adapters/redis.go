@@ -115,8 +115,7 @@ func prepareRedis(s map[string]string, persistenceURL, dataLossURL, waitURL stri
 	}
 	g = g.WithDurability(level, true)
 	if s["endpoints"] != "" {
-		g = ofExistingCluster(g)
-		return Prepared{Guarantees: g, Fits: func(nodes int) error { return checkEndpoints(s["endpoints"], nodes) }}, nil
+		return prepareExisting(g, s["endpoints"]), nil
 	}
 	g.Design.Quorum = quorum.ElectedPrimary(max(c.Wait, c.MinReplicas))
 	return Prepared{Guarantees: g, Fits: redis.Fits, Notices: c.DownAfter}, nil

@@ -81,27 +81,17 @@ func (s stage) String() string {
 	return s.fault.String() + " for " + s.lasts.String()
 }
 
+func (s stage) Needs() Caps { return s.fault.Needs() }
+
 // shares reports whether the stage gets a share of the time that the explicit durations leave.
 func (s stage) shares() bool { return s.lasts == 0 || s.until != "" }
 
 // A oneOf is two or more alternatives, of which the seed picks one.
 type oneOf []Fault
 
-func (s sequence) String() string {
-	var parts []string
-	for _, st := range s {
-		parts = append(parts, st.String())
-	}
-	return strings.Join(parts, ", ")
-}
+func (s sequence) String() string { return joinTexts(s, ", ") }
 
-func (s sequence) Needs() Caps {
-	var needs Caps
-	for _, st := range s {
-		needs |= st.fault.Needs()
-	}
-	return needs
-}
+func (s sequence) Needs() Caps { return needsOf(s) }
 
 // explicitDuration returns the total of the stages' explicit durations, and the number of stages that share
 // the remaining time.
@@ -232,13 +222,7 @@ func (o oneOf) String() string {
 
 // Needs returns the union of the alternatives' requirements. A cluster with fewer capabilities picks
 // among the alternatives that it supports.
-func (o oneOf) Needs() Caps {
-	var needs Caps
-	for _, f := range o {
-		needs |= f.Needs()
-	}
-	return needs
-}
+func (o oneOf) Needs() Caps { return needsOf(o) }
 
 // Inject injects the first alternative that the cluster supports, in an order that depends only on the
 // seed.

@@ -2,7 +2,6 @@ package chaos
 
 import (
 	"context"
-	"strings"
 )
 
 const eachOfName = "each-of"
@@ -40,9 +39,5 @@ func (e eachOf) Inject(ctx context.Context, t Target) (Injected, error) {
 
 // formatCall formats name(fault, fault, …).
 func formatCall(name string, faults []Fault) string {
-	parts := make([]string, len(faults))
-	for i, f := range faults {
-		parts[i] = f.String()
-	}
-	return name + "(" + strings.Join(parts, ", ") + ")"
+	return name + "(" + joinTexts(faults, ", ") + ")"
 }

@@ -203,17 +203,21 @@ func (f *fault) Inject(ctx context.Context, t Target) (Injected, error) {
 	return injectWhenAllowed(ctx, t, []*fault{f})
 }
 
-func (fs together) String() string {
-	parts := make([]string, len(fs))
-	for i, f := range fs {
-		parts[i] = f.String()
+func (fs together) String() string { return joinTexts(fs, " + ") }
+
+func (fs together) Needs() Caps { return needsOf(fs) }
+
+func joinTexts[T fmt.Stringer](list []T, separator string) string {
+	texts := make([]string, len(list))
+	for i, item := range list {
+		texts[i] = item.String()
 	}
-	return strings.Join(parts, " + ")
+	return strings.Join(texts, separator)
 }
 
-func (fs together) Needs() Caps {
-	var needs Caps
-	for _, f := range fs {
+// needsOf returns the union of the requirements of some faults.
+func needsOf[F interface{ Needs() Caps }](faults []F) (needs Caps) {
+	for _, f := range faults {
 		needs |= f.Needs()
 	}
 	return needs

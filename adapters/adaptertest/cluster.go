@@ -272,3 +272,16 @@ func (c *cluster) restart(node string) {
 }
 
 func isRejected(err error) bool { return errors.Is(err, bench.ErrRejected) }
+
+// powerCycle kills all nodes, restarts them, and waits until they agree.
+func (c *cluster) powerCycle() {
+	c.t.Helper()
+	for _, n := range c.Nodes() {
+		c.kill(n)
+	}
+	for _, n := range c.Nodes() {
+		c.restart(n)
+	}
+	c.ready()
+	c.converge()
+}

@@ -19,14 +19,7 @@ func queueTxn(_ *testing.T, c *cluster) {
 		other := c.session(c.Nodes()[(i+1)%len(c.Nodes())])
 		c.wantFound(other, transact(k+2, pop(k), pop(k), pop(k), all(k), readMicro(k)), "[{8 []} {9 []} {0 []} {0 []} {0 []}]")
 	}
-	for _, n := range c.Nodes() {
-		c.kill(n)
-	}
-	for _, n := range c.Nodes() {
-		c.restart(n)
-	}
-	c.ready()
-	c.converge()
+	c.powerCycle()
 	for i, n := range c.Nodes() {
 		k, cl := uint64(100*i+1), c.session(n)
 		c.wantFound(cl, transact(k+3, pop(k), all(k), push(k, 10)), "[{0 []} {0 []} {0 []}]")

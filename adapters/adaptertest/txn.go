@@ -161,14 +161,7 @@ func durableTxn(_ *testing.T, c *cluster) {
 		k := i % keys
 		c.do(cl, transact(i+1, add(k, 10), add((k+1)%keys, 3), bench.Micro{Kind: bench.Append, Key: 100 + k, Arg: i + 1}))
 	}
-	for _, n := range c.Nodes() {
-		c.kill(n)
-	}
-	for _, n := range c.Nodes() {
-		c.restart(n)
-	}
-	c.ready()
-	c.converge()
+	c.powerCycle()
 	for k := range uint64(keys) {
 		var want []uint64
 		for i := k; i < rounds; i += keys {

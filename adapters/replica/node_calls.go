@@ -3,9 +3,9 @@ package replica
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"nines/bench"
+	"nines/internal/base/sleep"
 )
 
 // SetLeader records whom the library considers the leader, or "" if it knows none. Call it from the library's callback, in
@@ -105,10 +105,7 @@ func (n *Node) afterPause(leadership context.Context, fail func()) {
 		return
 	}
 	n.Go(func(context.Context) {
-		select {
-		case <-leadership.Done():
-		case <-time.After(n.env.Timing.Heartbeat / pausesPerHeartbeat):
-		}
+		sleep.For(leadership, n.env.Timing.Heartbeat/pausesPerHeartbeat)
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		if leadership.Err() == nil {

@@ -12,6 +12,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/eventloop"
+	"nines/internal/base/sleep"
 )
 
 // A Server is the protocol-independent part of a node, between the client sessions and the node's
@@ -250,15 +251,8 @@ func sortedSessions[V any](bySession map[uint64]V) []uint64 {
 
 // tick calls retry once per heartbeat interval.
 func (s *Server) tick() {
-	t := time.NewTicker(s.timing.Heartbeat)
-	defer t.Stop()
-	for {
-		select {
-		case <-s.stop:
-			return
-		case now := <-t.C:
-			s.retry(now)
-		}
+	for now := range sleep.Ticks(s.stop, s.timing.Heartbeat) {
+		s.retry(now)
 	}
 }
 

@@ -108,18 +108,7 @@ func (c *Cluster) report(n *node, at time.Time, e bench.Event) {
 }
 
 // Kill implements [chaos.Killer].
-func (c *Cluster) Kill(name string) error {
-	n, err := c.node(name)
-	if err != nil {
-		return err
-	}
-	at := c.agenda.Now()
-	if err := n.kill(); err != nil {
-		return fmt.Errorf("kill node %s: %w", name, err)
-	}
-	c.report(n, at, bench.Event{Kind: bench.EventKilled})
-	return nil
-}
+func (c *Cluster) Kill(name string) error { return c.down(name, "kill", "", (*node).kill) }
 
 var errDown = errors.New("it is already down")
 

@@ -15,16 +15,19 @@ import (
 
 // Crash implements [chaos.Crasher]. All writes survive, fsynced or not, as they do in the page cache
 // when only a process dies.
-func (c *Cluster) Crash(name string) error {
+func (c *Cluster) Crash(name string) error { return c.down(name, "crash", "crashed", c.crash) }
+
+// down ends a node, and reports that with the given detail.
+func (c *Cluster) down(name, verb, detail string, end func(*node) error) error {
 	n, err := c.node(name)
 	if err != nil {
 		return err
 	}
 	at := c.agenda.Now()
-	if err := c.crash(n); err != nil {
-		return fmt.Errorf("crash node %s: %w", name, err)
+	if err := end(n); err != nil {
+		return fmt.Errorf("%s node %s: %w", verb, name, err)
 	}
-	c.report(n, at, bench.Event{Kind: bench.EventKilled, Detail: "crashed"})
+	c.report(n, at, bench.Event{Kind: bench.EventKilled, Detail: detail})
 	return nil
 }
 
@@ -63,12 +66,7 @@ func (c *Cluster) Stop(ctx context.Context, name string) error {
 	if s := n.server.Load(); s != nil && c.Status(name).Leader == name {
 		c.transferBeforeStop(ctx, n, s)
 	}
-	at := c.agenda.Now()
-	if err := n.end(n.closeStore); err != nil {
-		return fmt.Errorf("stop node %s: %w", name, err)
-	}
-	c.report(n, at, bench.Event{Kind: bench.EventKilled, Detail: "stopped"})
-	return nil
+	return c.down(name, "stop", "stopped", func(n *node) error { return n.end(n.closeStore) })
 }
 
 // closeStore closes the store of a node whose process ends. A disk fault may have stopped the store

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"nines/internal/base/sleep"
 	"nines/internal/kube/api"
 )
 
@@ -23,9 +24,6 @@ func (s *Selection) WatchLeader(ctx context.Context, elected func(pod string)) {
 			}
 			labelled[uid] = !gone
 		})
-		select {
-		case <-ctx.Done():
-		case <-time.After(time.Second):
-		}
+		sleep.For(ctx, time.Second)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"nines/internal/base/sleep"
 	"nines/internal/kube/api"
 )
 
@@ -40,10 +41,7 @@ func (s *Site) watch(ctx context.Context, label string) {
 		if time.Since(began) > longest {
 			delay = shortest
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(delay):
-		}
+		sleep.For(ctx, delay)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/sleep"
 	"nines/internal/kube/api"
 )
 
@@ -167,10 +168,8 @@ func (s *Selection) awaitReplacements(ctx context.Context, old []*api.Pod, began
 		if ctx.Err() == nil {
 			why = err
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, pollInterval) {
 			return "", fmt.Errorf("%w: %s", context.Cause(ctx), why.Error())
-		case <-time.After(pollInterval):
 		}
 	}
 }

@@ -93,14 +93,8 @@ func (s *Server) routerCommands() []string {
 
 // repeat tries a step until it succeeds or ctx ends.
 func repeat(ctx context.Context, what string, try func() error) error {
-	const pause = 200 * time.Millisecond
-	for {
-		err := try()
-		if err == nil {
-			return nil
-		}
-		if !sleep.For(ctx, pause) {
-			return fmt.Errorf("%s: %w (%w)", what, err, context.Cause(ctx))
-		}
+	if err := sleep.Retry(ctx, 200*time.Millisecond, try); err != nil {
+		return fmt.Errorf("%s: %w", what, err)
 	}
+	return nil
 }

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync"
 	"testing"
+
+	"nines/internal/test/nodetest"
 )
 
 // A step identifies one exchange of an operation, which is a request and its reply.
@@ -82,30 +84,17 @@ type proxy struct {
 // startProxy forwards the connections to one address to another, until the test ends.
 func startProxy(t testing.TB, protocol *Protocol, from, to string) *proxy {
 	t.Helper()
-	listener, err := net.Listen("tcp", from)
-	if err != nil {
-		t.Fatal(err)
-	}
 	p := &proxy{protocol: protocol}
-	ctx, cancel := context.WithCancel(context.Background())
-	var all sync.WaitGroup
-	all.Go(func() {
-		for client, err := listener.Accept(); err == nil; client, err = listener.Accept() {
-			server, err := new(net.Dialer).DialContext(ctx, "tcp", to)
-			if err != nil {
-				_ = client.Close()
-				continue
-			}
-			l := &link{client: client.(*net.TCPConn), server: server}
-			context.AfterFunc(ctx, l.close)
-			all.Go(func() { p.forwardRequests(l) })
-			all.Go(func() { p.forwardReplies(l) })
+	nodetest.Accept(t, from, func(ctx context.Context, client net.Conn, all *sync.WaitGroup) {
+		server, err := new(net.Dialer).DialContext(ctx, "tcp", to)
+		if err != nil {
+			_ = client.Close()
+			return
 		}
-	})
-	t.Cleanup(func() {
-		cancel()
-		_ = listener.Close()
-		all.Wait()
+		l := &link{client: client.(*net.TCPConn), server: server}
+		context.AfterFunc(ctx, l.close)
+		all.Go(func() { p.forwardRequests(l) })
+		all.Go(func() { p.forwardReplies(l) })
 	})
 	return p
 }

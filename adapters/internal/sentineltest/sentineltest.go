@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"nines/adapters/server/redis"
+	"nines/internal/test/nodetest"
 )
 
 // A Sentinel monitors one master.
@@ -24,24 +25,8 @@ type Sentinel struct {
 // Start serves a Sentinel that names a master with epoch 0, until the test ends.
 func Start(t testing.TB, address, master string) *Sentinel {
 	t.Helper()
-	l, err := net.Listen("tcp", address)
-	if err != nil {
-		t.Fatal(err)
-	}
 	s := &Sentinel{master: master}
-	ctx, cancel := context.WithCancel(context.Background())
-	var all sync.WaitGroup
-	all.Go(func() {
-		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
-			context.AfterFunc(ctx, func() { _ = c.Close() })
-			all.Go(func() { s.serve(c) })
-		}
-	})
-	t.Cleanup(func() {
-		cancel()
-		_ = l.Close()
-		all.Wait()
-	})
+	nodetest.Accept(t, address, func(_ context.Context, c net.Conn, all *sync.WaitGroup) { all.Go(func() { s.serve(c) }) })
 	return s
 }
 

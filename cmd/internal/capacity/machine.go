@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"nines/internal/base/humanize"
+	"nines/internal/base/sleep"
 )
 
 // Override is the environment variable that turns the limits off if it is "off".
@@ -64,19 +65,13 @@ func (m Machine) LimitHeap() {
 // WatchProcess returns an error as soon as a process uses nearly all of the machine's memory, and nil
 // when ctx ends. It works only on Linux.
 func (m Machine) WatchProcess(ctx context.Context, pid int) error {
-	tick := time.NewTicker(pollInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
+	for range sleep.Ticks(ctx.Done(), pollInterval) {
 		if used := residentMemory(pid); used > hardLimit*m.Memory {
 			return fmt.Errorf("it used %s of memory, and the limit is %s (%s). Lower load.rate, workload.keys or workload.value_size",
 				formatBytes(used), formatBytes(m.Memory), m.MemoryLimit)
 		}
 	}
+	return nil
 }
 
 // formatBytes formats a size with three significant digits, such as 1.25 GB.

@@ -77,7 +77,7 @@ func newRecord(request Request) (*record, error) {
 // create makes the directory of a new search. An empty name selects one below results.
 func create(dir string, slice slicing.Slice) (string, error) {
 	if dir == "" {
-		dir = resultdir.UnusedName(filepath.Join("results", "explore-"+time.Now().Format("20060102-150405")+slice.Suffix()))
+		dir = resultdir.DefaultName("explore", slice)
 	}
 	if entries, _ := os.ReadDir(dir); len(entries) > 0 { // MkdirAll reports any other problem
 		return "", exit.BadInput(fmt.Errorf("%s is not empty: choose a new directory, or continue a search with --resume", dir))

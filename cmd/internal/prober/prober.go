@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/sleep"
 	"nines/internal/existing/reconnect"
 	"nines/internal/measurement/outage"
 	"nines/results"
@@ -239,14 +240,7 @@ type hurrier interface {
 }
 
 func (p *Prober) reportLoop(ctx context.Context) {
-	tick := time.NewTicker(reportInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for range sleep.Ticks(ctx.Done(), reportInterval) {
 		p.report(false)
 		// Poll for the leader more often while a failover may be in progress.
 		if c, ok := p.Cluster.(hurrier); ok && (!p.SteadyStatus || p.routedByStatus()) && p.tracker.suspicious() {

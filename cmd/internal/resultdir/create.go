@@ -17,6 +17,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
+	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -48,7 +49,7 @@ func Create(dir string, s *scenario.Scenario, m results.Manifest) (run *results.
 		return nil, nil, fmt.Errorf("write the effective scenario: %w", err)
 	}
 	if dir == "" {
-		dir = UnusedName(filepath.Join("results", s.Name+"-"+time.Now().Format("20060102-150405")+m.Slice.Suffix()))
+		dir = DefaultName(s.Name, m.Slice)
 	}
 	m.Name, m.Scenario, m.Seed = s.Name, string(text), s.Seed
 	if outside := assembly.OutsideOf(s); outside != nil && len(m.Command) > 0 {
@@ -77,6 +78,11 @@ func Create(dir string, s *scenario.Scenario, m results.Manifest) (run *results.
 		return nil, nil, exit.BadInput(err)
 	}
 	return run, undo, nil
+}
+
+// DefaultName returns an unused path below results, for a command that was given no directory.
+func DefaultName(name string, slice slicing.Slice) string {
+	return UnusedName(filepath.Join("results", name+"-"+time.Now().Format("20060102-150405")+slice.Suffix()))
 }
 
 // UnusedName returns dir, with a number appended if that path already exists.

@@ -88,7 +88,7 @@ func NewSeries(dir, name string, command []string, plans []Plan, target *kubetar
 		slice = plans[0].Share.Slice
 	}
 	if dir == "" {
-		dir = resultdir.UnusedName(filepath.Join("results", name+"-"+time.Now().Format("20060102-150405")+slice.Suffix()))
+		dir = resultdir.DefaultName(name, slice)
 	}
 	head := results.Series{Name: name, Command: command, Slice: slice}
 	for _, p := range plans {

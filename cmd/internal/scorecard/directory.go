@@ -32,7 +32,7 @@ var errNoStep = errors.New("no complete trial: there is nothing to report")
 // empty dir selects a new directory below results.
 func createDir(dir string, c *scorecard.Card) (string, error) {
 	if dir == "" {
-		dir = resultdir.UnusedName(filepath.Join("results", "scorecard-"+time.Now().Format("20060102-150405")+c.Slice.Suffix()))
+		dir = resultdir.DefaultName("scorecard", c.Slice)
 	}
 	if names, _ := os.ReadDir(dir); len(names) > 0 {
 		return "", exit.BadInput(fmt.Errorf("create results directory: %s is not empty (it contains %s): choose a new directory", dir, names[0].Name()))

@@ -48,7 +48,7 @@ func (o *Out) Close() { _ = o.lock.Close() }
 // files that it wrote then, and leaves any others.
 func (s *Set) OpenOut(ctx context.Context, dir string) (*Out, error) {
 	if dir == "" {
-		dir = resultdir.UnusedName(filepath.Join("results", "merged-"+time.Now().Format("20060102-150405")))
+		dir = resultdir.DefaultName("merged", slicing.Slice{})
 	}
 	if err := s.CheckOutside(dir); err != nil {
 		return nil, exit.BadInput(fmt.Errorf("--out: %w", err))

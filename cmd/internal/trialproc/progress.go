@@ -12,6 +12,7 @@ import (
 	"nines/bench/trial"
 	"nines/bench/watch"
 	"nines/cmd/internal/console"
+	"nines/internal/base/sleep"
 )
 
 // A progressReporter sends the status of a trial to the parent several times per second.
@@ -37,15 +38,8 @@ const ProgressInterval = 250 * time.Millisecond
 func newProgressReporter(out io.Writer) *progressReporter {
 	t := &progressReporter{out: json.NewEncoder(out), quit: make(chan struct{}), last: console.TrialStatus{Phase: trial.Starting}}
 	t.ended.Go(func() {
-		tick := time.NewTicker(ProgressInterval)
-		defer tick.Stop()
-		for {
-			select {
-			case <-tick.C:
-				t.send(func(*console.TrialStatus) {})
-			case <-t.quit:
-				return
-			}
+		for range sleep.Ticks(t.quit, ProgressInterval) {
+			t.send(func(*console.TrialStatus) {})
 		}
 	})
 	return t

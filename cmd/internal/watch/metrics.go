@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/prober"
 	"nines/cmd/internal/trialproc"
+	"nines/internal/base/sleep"
 	"nines/results"
 )
 
@@ -113,14 +114,7 @@ func (m *publisher) follow(w *prober.Prober) {
 		return
 	}
 	m.ended.Go(func() {
-		tick := time.NewTicker(trialproc.ProgressInterval)
-		defer tick.Stop()
-		for {
-			select {
-			case <-m.quit:
-				return
-			case <-tick.C:
-			}
+		for range sleep.Ticks(m.quit, trialproc.ProgressInterval) {
 			going := w.Ongoing()
 			at, view := time.Since(w.Base), m.tally.View()
 			view.Outages = m.worstOutages(going)

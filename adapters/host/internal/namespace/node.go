@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"nines/adapters/host/internal/cpulimit"
+	"nines/internal/base/sleep"
 )
 
 // A Node manages the containers of one node: one for each command that was started on it.
@@ -216,10 +217,8 @@ func poll(ctx context.Context, done func() (bool, error)) error {
 		if ok, err := done(); ok || err != nil {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, time.Millisecond) {
 			return fmt.Errorf("its processes are still running: %w", context.Cause(ctx))
-		case <-time.After(time.Millisecond):
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"nines/adapters/host/internal/agent"
+	"nines/internal/base/sleep"
 )
 
 // A Conn is the connection to an agent that has reported that it is ready.
@@ -87,15 +88,8 @@ func (m *machine) clientAddress() netip.Addr {
 
 // heartbeat keeps the agent's idle timeout from expiring until done is closed.
 func (m *machine) heartbeat(idleTimeout time.Duration, done <-chan struct{}) {
-	tick := time.NewTicker(idleTimeout / agent.HeartbeatsPerTimeout)
-	defer tick.Stop()
-	for {
-		select {
-		case <-done:
-			return
-		case <-tick.C:
-			m.client.Go("Agent.Beat", struct{}{}, new(struct{}), make(chan *rpc.Call, 1)) // other calls detect a lost connection
-		}
+	for range sleep.Ticks(done, idleTimeout/agent.HeartbeatsPerTimeout) {
+		m.client.Go("Agent.Beat", struct{}{}, new(struct{}), make(chan *rpc.Call, 1)) // other calls detect a lost connection
 	}
 }
 

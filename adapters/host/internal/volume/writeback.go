@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/chaos"
+	"nines/internal/base/sleep"
 )
 
 // Linux's default writeback settings.
@@ -17,16 +18,9 @@ const (
 
 // runWriteback makes old changes durable in the background until stop is closed, as the kernel does.
 func (v *volume) runWriteback(stop <-chan struct{}) {
-	tick := time.NewTicker(writebackInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-stop:
-			return
-		case now := <-tick.C:
-			if !slices.ContainsFunc(v.faults.List(), func(f chaos.DiskFault) bool { return f.Stall || f.Fail }) {
-				_ = v.writeBack(now.Add(-dirtyExpire)) // a failure at worst leaves the backups of removed files behind
-			}
+	for now := range sleep.Ticks(stop, writebackInterval) {
+		if !slices.ContainsFunc(v.faults.List(), func(f chaos.DiskFault) bool { return f.Stall || f.Fail }) {
+			_ = v.writeBack(now.Add(-dirtyExpire)) // a failure at worst leaves the backups of removed files behind
 		}
 	}
 }

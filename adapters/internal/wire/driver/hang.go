@@ -8,6 +8,7 @@ import (
 
 	"nines/adapters/internal/jsonlines"
 	"nines/bench"
+	"nines/internal/base/sleep"
 	"nines/internal/load/messaging"
 )
 
@@ -75,12 +76,7 @@ func (c *Client) monitor(p *process, init []byte) {
 
 // pause waits between two hang checks, and reports whether monitoring should continue.
 func (c *Client) pause() bool {
-	select {
-	case <-c.ctx.Done():
-		return false
-	case <-time.After(c.limits.suspect / 5):
-		return c.calls.Err() == nil
-	}
+	return sleep.For(c.ctx, c.limits.suspect/5) && c.calls.Err() == nil
 }
 
 // investigate sends op through a second copy of a silent driver, until the first responds or is found to

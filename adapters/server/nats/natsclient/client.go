@@ -6,7 +6,6 @@ package natsclient
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"sync"
@@ -161,17 +160,11 @@ func streamFor(name string, messages bool) string {
 // retry calls do until it succeeds, because a cluster rejects requests until it has formed. It returns
 // the last error when ctx is done.
 func retry(ctx context.Context, do func(context.Context) error) error {
-	for {
+	return sleep.Retry(ctx, retryInterval, func() error {
 		try, cancel := context.WithTimeout(ctx, 2*time.Second)
-		err := do(try)
-		cancel()
-		if err == nil {
-			return nil
-		}
-		if !sleep.For(ctx, retryInterval) {
-			return errors.Join(err, context.Cause(ctx))
-		}
-	}
+		defer cancel()
+		return do(try)
+	})
 }
 
 // Dial implements [nines/adapters/server.Server]. It does not use the key prefix: the bucket

@@ -102,15 +102,7 @@ func waitForPrimary(ctx context.Context, at *url.URL, enough int) error {
 
 // waitUntilFormed waits until checkFormed succeeds.
 func (s *Server) waitUntilFormed(ctx context.Context, all []host.Place) error {
-	for {
-		lack := s.checkFormed(ctx, all)
-		if lack == nil {
-			return nil
-		}
-		if !sleep.For(ctx, 100*time.Millisecond) {
-			return fmt.Errorf("%w: %w", lack, context.Cause(ctx))
-		}
-	}
+	return sleep.Retry(ctx, 100*time.Millisecond, func() error { return s.checkFormed(ctx, all) })
 }
 
 // countStandbys counts the standbys that stream from a node. It is 0 on a standby, and excludes those

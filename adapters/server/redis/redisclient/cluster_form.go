@@ -22,7 +22,7 @@ func (s *clusterServer) Open(ctx context.Context, all []host.Place, w *host.Worl
 	if err := s.form(ctx, shards); err != nil {
 		return nil, fmt.Errorf("form the cluster: %w", err)
 	}
-	if err := await(ctx, func() error { return s.Ready(ctx) }); err != nil {
+	if err := sleep.Retry(ctx, refreshInterval, func() error { return s.Ready(ctx) }); err != nil {
 		return nil, fmt.Errorf("form the cluster: %w", err)
 	}
 	s.client.fix(endpointsOf(ctx, all), w.Keys, true)
@@ -72,26 +72,13 @@ func (s *clusterServer) replicate(ctx context.Context, at, primary host.Place) e
 	if err != nil {
 		return err
 	}
-	return await(ctx, func() error { // the handshake takes a moment, and is abandoned if it takes too long
+	return sleep.Retry(ctx, refreshInterval, func() error { // the handshake takes a moment, and is abandoned if it takes too long
 		err := s.node(at).ClusterReplicate(ctx, id).Err()
 		if err != nil {
 			return errors.Join(err, s.meet(ctx, at, primary))
 		}
 		return nil
 	})
-}
-
-// await repeats a step until it succeeds or ctx ends.
-func await(ctx context.Context, step func() error) error {
-	for {
-		err := step()
-		if err == nil {
-			return nil
-		}
-		if !sleep.For(ctx, refreshInterval) {
-			return fmt.Errorf("%w (%w)", err, context.Cause(ctx))
-		}
-	}
 }
 
 // ReadyInterval returns the pause between two calls of Ready.

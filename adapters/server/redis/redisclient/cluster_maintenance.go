@@ -8,6 +8,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/redis"
+	"nines/internal/base/sleep"
 	"nines/internal/measurement/shard"
 )
 
@@ -50,7 +51,7 @@ func (s *clusterServer) AddMember(ctx context.Context, at host.Place, all []host
 		}
 	}
 	s.calls.Go(func() { // it ends early only if the cluster is closed
-		_ = await(s.client.ctx, func() error { return s.join(s.client.ctx, at, others[primary], others) })
+		_ = sleep.Retry(s.client.ctx, refreshInterval, func() error { return s.join(s.client.ctx, at, others[primary], others) })
 	})
 	return usual, nil
 }
