@@ -304,9 +304,9 @@ func TestDamageNeverPasses(t *testing.T) {
 	t.Run("claims", func(t *testing.T) {
 		dir := t.TempDir()
 		write(t, filepath.Join(dir, "claims.yaml"), `claims:
-  - claim: It serves more than it gets.
+  - claim: It serves little of what it gets.
     scenario: {name: calm, systems: [raft], time: virtual, duration: 2s, warmup: 0s, load: {rate: 500}}
-    holds: throughput(raft) > 5000
+    holds: median(throughput(raft)) < 50
 `)
 		exitsWith(t, exit.Breached, "claims", filepath.Join(dir, "claims.yaml"), "--out", filepath.Join(dir, "out"))
 		wantNoFalsePass(t, filepath.Join(dir, "out"), anyWay, report)

@@ -40,7 +40,7 @@ func TestClaimOnDowntimeIsRefutedWithoutRecovery(t *testing.T) {
 	clitest.Slow(t)
 	for system, want := range map[string]int{"epaxos": exit.OK, "broken-takeover": exit.Violation} {
 		file := filepath.Join(t.TempDir(), "claims.yaml")
-		write(t, file, "claims: [{claim: A crash costs little., holds: write_downtime < 3s, scenario: "+contendedKey+"["+system+"]}}]")
+		write(t, file, "claims: [{claim: A crash costs little., holds: median(write_downtime) < 3s, scenario: "+contendedKey+"["+system+"]}}]")
 		exitsWith(t, want, "claims", file, "--out", filepath.Join(t.TempDir(), "out"))
 	}
 }
