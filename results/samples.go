@@ -50,7 +50,6 @@ type SampleWriter struct {
 	// across a sleep.
 	mu       sync.Mutex
 	out      *columnFile[row]
-	count    uint64
 	deferred *spill.File // the samples that Close will compress; nil without DeferCompression
 
 	rows       [rowsPerBatch]row
@@ -86,7 +85,6 @@ func (w *SampleWriter) Record(batch []bench.Sample) error {
 	if w.out.err != nil {
 		return w.out.err
 	}
-	w.count += uint64(len(batch))
 	if w.deferred == nil {
 		return w.compress(batch)
 	}
@@ -127,13 +125,6 @@ func orNull(t *int64) *int64 {
 		return nil
 	}
 	return t
-}
-
-// Count returns the number of samples recorded so far.
-func (w *SampleWriter) Count() uint64 {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.count
 }
 
 // Close completes the file and moves it into place, or removes it after an error. A second call does

@@ -58,9 +58,6 @@ func record(t testing.TB, path string, samples []bench.Sample, batch int) {
 			t.Fatal(err)
 		}
 	}
-	if w.Count() != uint64(len(samples)) {
-		t.Fatalf("counted %d of %d", w.Count(), len(samples))
-	}
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}

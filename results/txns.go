@@ -33,7 +33,6 @@ const groupElements = 1 << 18
 type TxnWriter struct {
 	mu    sync.Mutex // never held across a sleep
 	out   *columnFile[txnRow]
-	count uint64
 
 	// Buffered rows, and the backing storage for their pointers and slices. Records are copied, because
 	// the caller may reuse their lists.
@@ -71,7 +70,6 @@ func (w *TxnWriter) RecordTxn(r bench.TxnRecord) error {
 		}
 		w.add(&r, pos)
 	}
-	w.count++
 	return w.out.err
 }
 
@@ -99,13 +97,6 @@ func (w *TxnWriter) flush() {
 		w.inGroup = 0
 	}
 	w.rows, w.elements = w.rows[:0], w.elements[:0]
-}
-
-// Count returns the number of transactions recorded so far.
-func (w *TxnWriter) Count() uint64 {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.count
 }
 
 // Close completes the file and moves it into place, or removes it after an error. A second call does

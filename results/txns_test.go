@@ -65,9 +65,6 @@ func recordTxns(t testing.TB, path string, txns []bench.TxnRecord) {
 			t.Fatal(err)
 		}
 	}
-	if w.Count() != uint64(len(txns)) {
-		t.Fatalf("counted %d of %d", w.Count(), len(txns))
-	}
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
