@@ -220,7 +220,11 @@ func TestEveryNumberOfTheSummaryIsInEveryOutput(t *testing.T) {
 						t.Errorf("%s is %v in the summary, but %v in %s", id, want, got, output)
 					}
 				}
-				if !slices.ContainsFunc(tables, func(t section.Table) bool { return near(numbersOf(t)[id.Metric().Label], want) }) {
+				heading := id.Metric().Heading()
+				has := func(t section.Table) bool { // in the row of a fault, success_ratio covers the time of that fault
+					return near(numbersOf(t)[heading], want) || near(numbersOf(t)[strings.TrimPrefix(heading, "fault ")], want)
+				}
+				if !slices.ContainsFunc(tables, has) {
 					t.Errorf("no table has %s = %v", id, want)
 				}
 				checkChart(t, id, want, c.trials)
