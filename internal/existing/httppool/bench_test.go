@@ -3,11 +3,10 @@
 package httppool
 
 import (
-	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -15,19 +14,21 @@ import (
 	"time"
 )
 
-// BenchmarkRequest compares a [directConn] with the [http.ClientConn] that could replace it. It sends GET requests in
-// a closed loop to a server in this process, as make peers does. The CPU time and the allocations include the
-// server's. Unlike the rate, they depend little on what else the machine does.
+// BenchmarkRequest sends GET requests in a closed loop to a server in this process, as make peers does. The CPU time
+// and the allocations include the server's. Unlike the rate, they depend little on what else the machine does.
 func BenchmarkRequest(b *testing.B) {
 	for _, sessions := range []int{1, 64} {
-		b.Run(fmt.Sprintf("sessions=%d/client=direct", sessions), func(b *testing.B) { closedLoop(b, sessions, dial) })
-		b.Run(fmt.Sprintf("sessions=%d/client=ClientConn", sessions), func(b *testing.B) { closedLoop(b, sessions, dialClientConn) })
+		for _, body := range []string{"", `{"value":"1"}`} {
+			b.Run(fmt.Sprintf("sessions=%d/body=%d", sessions, len(body)), func(b *testing.B) { closedLoop(b, sessions, body) })
+		}
 	}
 }
 
-func closedLoop(b *testing.B, sessions int, connect func(context.Context, *url.URL, Config) (*conn, error)) {
-	s := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+func closedLoop(b *testing.B, sessions int, body string) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, body) }))
 	defer s.Close()
+	p := New(Config{NoCompression: true})
+	defer p.Close()
 	q, _ := http.NewRequestWithContext(b.Context(), http.MethodGet, s.URL, nil)
 	var sent atomic.Int64
 	var all sync.WaitGroup
@@ -36,15 +37,9 @@ func closedLoop(b *testing.B, sessions int, connect func(context.Context, *url.U
 	before := cpuTime(b)
 	for range sessions {
 		all.Go(func() {
-			c, err := connect(b.Context(), q.URL, Config{})
-			if err != nil {
-				b.Error(err)
-				return
-			}
-			defer c.close()
 			for sent.Add(1) <= int64(b.N) {
-				if result, err := c.exchange(q, true, func(*http.Response) error { return nil }); result != answered {
-					b.Errorf("no response: %v", err)
+				if _, _, err := p.Do(q, 1<<20); err != nil {
+					b.Error(err)
 					return
 				}
 			}

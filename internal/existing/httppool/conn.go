@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"strings"
 	"time"
 
 	"golang.org/x/net/idna"
@@ -19,50 +20,19 @@ import (
 
 // A conn is one HTTP/1.1 or HTTP/2 connection.
 type conn struct {
-	client      client
+	client      *http.ClientConn
 	socket      *socket
-	stale       func() bool // reports whether the server has ended an idle HTTP/1.1 connection
 	multiplexed bool
 
-	// Guarded by Pool.mu.
+	// Guarded by Pool.mu. The request that holds an HTTP/1.1 connection needs no lock.
 	requests  int
 	lastUsed  time.Time
-	responses int  // over HTTP/1.1; the request that holds the connection may read it without the lock
+	responses int  // over HTTP/1.1
 	spent     bool // it gets no further request
 }
 
-// A client speaks HTTP on a connection. Its methods are those of [http.ClientConn].
-type client interface {
-	http.RoundTripper
-	io.Closer
-	Reserve() error
-	Available() int
-	Err() error
-}
-
-// dial connects to the server of a URL.
+// dial connects to the server of a URL. net/http negotiates TLS and HTTP/2.
 func dial(ctx context.Context, u *url.URL, cfg Config) (*conn, error) {
-	if u.Scheme != "http" || !canPeek {
-		return dialClientConn(ctx, u, cfg)
-	}
-	s, err := dialSocket(ctx, address(u))
-	if err != nil {
-		return nil, err
-	}
-	d := newDirectConn(s, !cfg.NoCompression)
-	return &conn{client: d, socket: s, stale: d.stale, lastUsed: time.Now()}, nil
-}
-
-func dialSocket(ctx context.Context, address string) (*socket, error) {
-	tcp, err := (&net.Dialer{Timeout: reconnect.HandshakeTimeout}).DialContext(ctx, "tcp", address)
-	if err != nil {
-		return nil, err
-	}
-	return &socket{Conn: tcp}, nil
-}
-
-// dialClientConn leaves the connection to net/http, which negotiates TLS and HTTP/2.
-func dialClientConn(ctx context.Context, u *url.URL, cfg Config) (*conn, error) {
 	c := new(conn)
 	t := &http.Transport{
 		TLSClientConfig:     cmp.Or(cfg.TLS.Clone(), new(tls.Config)), // a copy, because net/http modifies it
@@ -70,10 +40,12 @@ func dialClientConn(ctx context.Context, u *url.URL, cfg Config) (*conn, error) 
 		TLSHandshakeTimeout: 2 * reconnect.HandshakeTimeout,
 		DisableCompression:  cfg.NoCompression,
 	}
-	t.DialContext = func(ctx context.Context, _, address string) (_ net.Conn, err error) {
-		if c.socket, err = dialSocket(ctx, address); err != nil {
+	t.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		tcp, err := (&net.Dialer{Timeout: reconnect.HandshakeTimeout}).DialContext(ctx, network, address)
+		if err != nil {
 			return nil, err
 		}
+		c.socket = newSocket(tcp)
 		return c.socket, nil
 	}
 	t.TLSClientConfig.VerifyConnection = func(s tls.ConnectionState) error {
@@ -84,7 +56,6 @@ func dialClientConn(ctx context.Context, u *url.URL, cfg Config) (*conn, error) 
 	if c.client, err = t.NewClientConn(ctx, u.Scheme, address(u)); err != nil {
 		return nil, err
 	}
-	c.stale = c.socket.closedByPeer // net/http may not have noticed yet
 	c.lastUsed = time.Now()
 	return c, nil
 }
@@ -116,6 +87,8 @@ var (
 	refused  = regexp.MustCompile(`REFUSED_STREAM`)
 	// ended matches the errors of a connection that the server has closed.
 	ended = regexp.MustCompile(`EOF|broken pipe|server closed idle connection|GOAWAY and closed the connection`)
+	// endedIdle matches the reasons for which net/http closes an HTTP/1.1 connection before it has got a request.
+	endedIdle = regexp.MustCompile(`^(http: server closed idle connection|readLoopPeekFailLocked)`)
 )
 
 // An outcome is what became of a request on one connection.
@@ -133,36 +106,74 @@ const (
 
 // exchange sends a request over a connection that is reserved for it.
 func (c *conn) exchange(q *http.Request, reused bool, read func(*http.Response) error) (result outcome, err error) {
-	if reused && !c.multiplexed && c.stale() {
+	if reused && !c.multiplexed && c.socket.stale() {
 		c.close()
 		return missed, nil
 	}
 	start := c.socket.written.Load()
 	r, err := c.client.RoundTrip(q)
-	if err == nil {
-		defer r.Body.Close()
-		if reused && !c.multiplexed && r.StatusCode == http.StatusRequestTimeout && c.socket.undelivered(start) {
-			c.close() // the response was the server's farewell to an idle connection
-			return missed, nil
-		}
-		return answered, read(r)
+	if err != nil {
+		return c.classify(q, reused, start, err)
 	}
-	switch text := err.Error(); {
+	defer c.finish(r.Body)
+	switch {
+	case r.StatusCode == http.StatusRequestTimeout && reused && !c.multiplexed && c.socket.undelivered(start):
+		c.close() // the response was the server's farewell to an idle connection
+		return missed, nil
+	case r.StatusCode == http.StatusSwitchingProtocols:
+		r.Body = http.NoBody // net/http hands over the connection, whose reads ignore the context
+	}
+	return answered, read(r)
+}
+
+// finish closes the body of a response. An HTTP/1.1 connection is spent if that response has ended it, or was not
+// read to its end. If the server has closed it only afterwards, that is for [host.testIdle] to see.
+func (c *conn) finish(body io.Closer) {
+	_ = body.Close()
+	if !c.multiplexed && c.client.Available() == 0 && !c.endedWhileIdle() {
+		c.spent = true
+	}
+}
+
+// endedWhileIdle reports whether net/http closed the connection when it had no request.
+func (c *conn) endedWhileIdle() bool {
+	err := c.client.Err()
+	return err != nil && endedIdle.MatchString(err.Error())
+}
+
+// classify returns the outcome of a request that got no response. The socket had written start bytes before it.
+func (c *conn) classify(q *http.Request, reused bool, start uint64, err error) (outcome, error) {
+	text := err.Error()
+	// Over HTTP/1.1, RoundTrip fails only after its last write. TLS also writes when it closes a connection.
+	silent := c.socket.written.Load() == start
+	unsent := !c.multiplexed && (silent || c.endedWhileIdle())
+	if err = plain(err); unsent {
+		err = reconnect.Mark(err, ErrUnprocessed)
+	}
+	switch {
 	case q.Context().Err() != nil:
-		return failed, err
-	case goneAway.MatchString(text) && reused:
+	case goneAway.MatchString(text) && c.multiplexed && reused:
 		return missed, reconnect.Mark(err, ErrUnprocessed)
-	case goneAway.MatchString(text), refused.MatchString(text):
+	case c.multiplexed && (goneAway.MatchString(text) || refused.MatchString(text)):
 		return failed, reconnect.Mark(err, ErrUnprocessed)
-	case ended.MatchString(text) && c.socket.undelivered(start), c.client.Err() != nil && c.socket.written.Load() == start:
+	case ended.MatchString(text) && c.socket.undelivered(start), c.client.Err() != nil && (silent || unsent):
 		if reused {
-			result = missed
+			return missed, err
 		}
 	case ended.MatchString(text), c.socket.aborted.Load():
-		result = unanswered
+		return unanswered, err
 	}
-	if cause := errors.Unwrap(err); errors.Is(cause, io.EOF) || errors.As(cause, new(*net.OpError)) {
-		err = cause // without the words of net/http
+	return failed, err
+}
+
+// plain returns an error without the words that net/http has put around it.
+func plain(err error) error {
+	cause := errors.Unwrap(err)
+	switch {
+	case endedIdle.MatchString(cmp.Or(cause, err).Error()):
+		return errors.New("the connection ended before the request was sent")
+	case errors.Is(cause, io.EOF), errors.As(cause, new(*net.OpError)), cause != nil && strings.HasPrefix(err.Error(), "net/http: "):
+		return cause
 	}
-	return result, err
+	return err
 }

@@ -120,6 +120,7 @@ func (h *host) dialFor(request chan<- dialResult, done <-chan struct{}) {
 		h.conns--
 		return
 	}
+	c.socket.allowReads() // net/http closes an idle connection when the server does
 	h.multiplexed = h.multiplexed || c.multiplexed
 	h.ready = append(h.ready, c)
 	if h.ctx.Err() != nil || c.multiplexed && h.ready[0] != c && h.ready[len(h.ready)-2].client.Available() > 0 {

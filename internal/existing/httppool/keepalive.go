@@ -66,7 +66,7 @@ func (h *host) noteResponse(c *conn) (taken bool) {
 		if k.test != nil {
 			k.test.cancel()
 		}
-	case c.responses == 1 && k.doubted && k.test == nil && !c.spent && c.client.Err() == nil:
+	case c.responses == 1 && k.doubted && k.test == nil && !c.spent:
 		ctx, cancel := context.WithTimeout(h.ctx, maxCloseDelay)
 		k.test = &idleTest{cancel: cancel, done: make(chan struct{})}
 		h.conns--
@@ -82,7 +82,7 @@ func (h *host) testIdle(ctx context.Context, c *conn) {
 	const pollInterval = 2 * time.Millisecond
 	closed := false
 	for !closed && sleep.For(ctx, pollInterval) {
-		closed = c.client.Err() != nil || c.stale()
+		closed = c.client.Err() != nil || c.socket.stale()
 	}
 	c.close()
 	h.pool.mu.Lock()

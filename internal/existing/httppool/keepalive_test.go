@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -16,7 +17,7 @@ import (
 
 func getWith(ctx context.Context, p *Pool, url string, header http.Header) error {
 	q, _ := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	q.Header = header
+	maps.Copy(q.Header, header)
 	_, _, err := p.Do(q, 100)
 	return err
 }

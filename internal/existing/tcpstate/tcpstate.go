@@ -11,6 +11,7 @@ import (
 type State struct {
 	Known        bool
 	Acknowledged uint64 // how many bytes the peer has acknowledged
+	Received     uint64 // how many bytes have arrived, read or not; a FIN counts as one
 	ClosedByPeer bool
 }
 

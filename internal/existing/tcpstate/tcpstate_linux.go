@@ -14,7 +14,12 @@ func read(c *net.TCPConn) (state State) {
 	_ = raw.Control(func(fd uintptr) { // if it fails, the state is unknown
 		info, err := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
 		if err == nil && info.Bytes_acked > 0 { // the SYN counts as a byte, so 0 means that the kernel does not count
-			state = State{Known: true, Acknowledged: info.Bytes_acked - 1, ClosedByPeer: info.State != unix.BPF_TCP_ESTABLISHED}
+			state = State{
+				Known:        true,
+				Acknowledged: info.Bytes_acked - 1,
+				Received:     info.Bytes_received,
+				ClosedByPeer: info.State != unix.BPF_TCP_ESTABLISHED,
+			}
 		}
 	})
 	return state

@@ -27,9 +27,10 @@ func TestOf(t *testing.T) {
 	}
 	_, _ = io.WriteString(client, "hello")
 	_, _ = io.CopyN(io.Discard, server, 5)
+	_, _ = io.WriteString(server, "hi")
 	_ = server.Close()
 	_, _ = io.Copy(io.Discard, client)
-	if got, want := Of(tls.Client(client, nil)), (State{Known: true, Acknowledged: 5, ClosedByPeer: true}); got != want {
+	if got, want := Of(tls.Client(client, nil)), (State{Known: true, Acknowledged: 5, Received: 3, ClosedByPeer: true}); got != want {
 		t.Errorf("a closed connection: got %+v, want %+v", got, want)
 	}
 }

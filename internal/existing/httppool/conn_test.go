@@ -1,12 +1,10 @@
-//go:build unix
-
 package httppool
 
 import (
-	"bufio"
 	"bytes"
 	"compress/gzip"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -43,11 +41,13 @@ func TestResponses(t *testing.T) {
 		"until the end":    {response: "HTTP/1.0 200 OK\r\n\r\nhello", hangUp: true, body: "hello"},
 		"announced close":  {response: ok + "Connection: close\r\n" + sized("hello"), body: "hello"},
 		"another protocol": {response: "HTTP/1.1 101 Switching Protocols\r\n\r\n"},
+		"upgrade":          {response: "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n"},
+		"empty, surplus":   {response: ok + sized("") + ok + sized("wrong")},
 		"surplus":          {response: ok + sized("hello") + ok + sized("wrong"), body: "hello"},
 		"endless":          {response: ok + "Content-Length: 999\r\n\r\n0123456789", body: "0123456789"},
 		"truncated":        {response: ok + "Content-Length: 9\r\n\r\nhello", hangUp: true, body: "hello", failed: true},
 		"not HTTP":         {response: "SSH-2.0\r\n", failed: true},
-		"endless header":   {response: ok + "A: " + strings.Repeat("b", maxHeaderBytes), failed: true},
+		"endless header":   {response: ok + "A: " + strings.Repeat("b", 10<<20), failed: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := serveScript(t, func(conn *net.TCPConn, request int64) {
@@ -72,58 +72,79 @@ func TestResponses(t *testing.T) {
 	}
 }
 
-func TestRequestsAreThoseOfNetHTTP(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+func TestInvalidHeaderIsNotSent(t *testing.T) {
+	s := serveScript(t, func(c *net.TCPConn, _ int64) { respond(c) })
+	p := openPool(t, Config{})
+	for _, header := range []http.Header{{"": {"a"}}, {"A b": {"c"}}, {"A:": {"c"}}, {"Ü": {"c"}}, {"A": {"b\r\nC: d"}}, {"A": {"b", "\x7f"}}} {
+		if err := getWith(t.Context(), p, s.url, header); !errors.Is(err, ErrUnprocessed) {
+			t.Errorf("%q: got %v, want an unprocessed request", header, err)
+		}
 	}
-	defer l.Close()
-	// sent returns the bytes that the server gets, or the error.
-	sent := func(c *conn, q *http.Request) string {
+	if err := send(t, p, http.MethodGet, s.url); err != nil || s.requests.Load() != 1 || s.conns.Load() != 1 {
+		t.Errorf("got %v after %d requests over %d connections, want one success over one", err, s.requests.Load(), s.conns.Load())
+	}
+}
+
+func TestCompressionIsOptional(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
+		_, _ = io.WriteString(w, q.Header.Get("Accept-Encoding"))
+	}))
+	defer s.Close()
+	for cfg, want := range map[Config]string{{}: "gzip", {NoCompression: true}: ""} {
+		q, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, s.URL, nil)
+		if _, got, err := openPool(t, cfg).Do(q, 100); err != nil || string(got) != want {
+			t.Errorf("%+v: got %q and %v, want %q", cfg, got, err, want)
+		}
+	}
+}
+
+// The server speaks first, and the request is written only after that.
+func TestGreetingIsTheResponse(t *testing.T) {
+	for greeting, want := range map[string]string{
+		"HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n": "503 Busy",
+		"SSH-2.0\r\n": `malformed HTTP response "SSH-2.0"`,
+	} {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer l.Close()
+		q, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+l.Addr().String(), nil)
+		c, err := dial(t.Context(), q.URL, Config{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.close()
 		server, err := l.Accept()
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer server.Close()
-		received := make(chan string, 1)
-		go func() {
-			var b strings.Builder
-			if q, err := http.ReadRequest(bufio.NewReader(io.TeeReader(server, &b))); err == nil {
-				_, _ = io.Copy(io.Discard, q.Body)
-				respond(server)
-			}
-			received <- b.String()
-		}()
-		_, err = c.exchange(q, false, func(*http.Response) error { return nil })
-		c.close()
-		return fmt.Sprint(<-received, err)
-	}
-	headers := []http.Header{
-		{}, {"Range": {"bytes=0-1"}}, {"Accept-Encoding": {"br"}}, {"Expect": {"100-continue"}}, {"X-!#$%&'*+.^_`|~": {"a\tü", ""}},
-		{"": {"a"}}, {"A b": {"c"}}, {"A:": {"c"}}, {"Ü": {"c"}}, {"A": {"b\r\nC: d"}}, {"A": {"b", "\x7f"}},
-	}
-	for _, header := range headers {
-		for method, body := range map[string]string{"GET": "", "HEAD": "", "POST": "a\r\n\r\nb", "PUT": strings.Repeat("x", maxDirectWrite)} {
-			for _, cfg := range []Config{{}, {NoCompression: true}} {
-				var texts []string
-				for _, direct := range []bool{true, false} {
-					q, _ := http.NewRequestWithContext(t.Context(), method, "http://"+l.Addr().String()+"/a b?c=d", strings.NewReader(body))
-					q.Header = header
-					connect := dialClientConn
-					if direct {
-						connect = dial
-					}
-					c, err := connect(t.Context(), q.URL, cfg)
-					if err != nil {
-						t.Fatal(err)
-					}
-					texts = append(texts, sent(c, q))
-				}
-				if texts[0] != texts[1] {
-					t.Errorf("got %.200q, want %.200q", texts[0], texts[1])
-				}
-			}
+		_, _ = io.WriteString(server, greeting)
+		for c.socket.state().Known && !c.socket.stale() {
+			time.Sleep(time.Millisecond)
 		}
+		if _, err := c.exchange(q, false, func(r *http.Response) error { return errors.New(r.Status) }); fmt.Sprint(err) != want {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+// The server ends a new TLS connection before its first request.
+func TestUnsentRequestIsUnprocessed(t *testing.T) {
+	s := httptest.NewTLSServer(nil)
+	defer s.Close()
+	q, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, s.URL, strings.NewReader("x=1"))
+	c, err := dial(t.Context(), q.URL, Config{TLS: &tls.Config{InsecureSkipVerify: true}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.close()
+	for s.CloseClientConnections(); c.client.Err() == nil; {
+		time.Sleep(time.Millisecond)
+	}
+	if result, err := c.exchange(q, false, nil); result != failed || !errors.Is(err, ErrUnprocessed) {
+		t.Errorf("got outcome %d and %v, want an unprocessed request", result, err)
 	}
 }
 
@@ -161,28 +182,31 @@ func TestCancellation(t *testing.T) {
 }
 
 func TestResponseBeforeTheEndOfALargeRequest(t *testing.T) {
+	const size = 64 << 20 // the kernel buffers less than half of it
 	ended := make(chan struct{})
+	received := make(chan int64, 1)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		c, _, _ := http.NewResponseController(w).Hijack()
 		defer c.Close()
 		_, _ = io.WriteString(c, "HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n")
 		<-ended
+		n, _ := io.CopyN(io.Discard, c, size/2)
+		received <- n
 	}))
 	defer s.Close()
-	defer close(ended)
 	p := openPool(t, Config{})
-	q, _ := http.NewRequestWithContext(t.Context(), http.MethodPut, s.URL, bytes.NewReader(make([]byte, 16<<20))) // more than the kernel buffers
+	q, _ := http.NewRequestWithContext(t.Context(), http.MethodPut, s.URL, bytes.NewReader(make([]byte, size)))
 	if r, _, err := p.Do(q, 100); err != nil || r.StatusCode != http.StatusRequestEntityTooLarge {
 		t.Errorf("got %v and %v, want status 413", r, err)
 	}
-	if idleConn(p).Err() == nil {
+	if close(ended); <-received == size/2 {
 		t.Error("the connection is still open, in the middle of a request")
 	}
 }
 
-func idleConn(p *Pool) *directConn {
+func idleConn(p *Pool) *conn {
 	for _, h := range p.hosts {
-		return h.ready[0].client.(*directConn)
+		return h.ready[0]
 	}
 	return nil
 }
@@ -206,7 +230,7 @@ func afterOneRequest(t *testing.T, then func(*net.TCPConn)) (*script, *Pool, *ne
 func TestDataOnAnIdleConnectionIsNoResponse(t *testing.T) {
 	s, p, server := afterOneRequest(t, func(*net.TCPConn) {})
 	_, _ = io.WriteString(server, "HTTP/1.1 500 Unsolicited\r\nContent-Length: 0\r\n\r\n")
-	for d := idleConn(p); !isReadable(d.socket.Conn); {
+	for c := idleConn(p); !c.socket.stale(); {
 		time.Sleep(time.Millisecond)
 	}
 	if err := send(t, p, http.MethodGet, s.url); err != nil || s.conns.Load() != 2 {
@@ -227,14 +251,11 @@ func TestIdleConnectionIsClosedAfterTheServer(t *testing.T) {
 	}
 }
 
-func TestWatchedConnectionIsUsedAgain(t *testing.T) {
+func TestIdleConnectionIsUsedAgain(t *testing.T) {
 	s, p, _ := afterOneRequest(t, func(*net.TCPConn) {})
-	d := idleConn(p)
 	for range 20 {
-		d.idleTimer.Reset(0)
-		for d.watching.TryLock() {
-			d.watching.Unlock()
-			time.Sleep(time.Millisecond)
+		if idleConn(p).socket.stale() { // waits until net/http reads
+			t.Fatal("the connection is stale")
 		}
 		if err := send(t, p, http.MethodPost, s.url); err != nil || s.conns.Load() != 1 {
 			t.Fatalf("got %v after %d connections, want a success over the first", err, s.conns.Load())
