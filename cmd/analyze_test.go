@@ -191,6 +191,7 @@ func recordTrial(t *testing.T) (dir string, row map[string]any) {
 var notExported = []string{
 	"trial", "system", "host", "adapter", "durability", "why_verdict", "valid", "invalid_reasons", "invalid_metrics", "warnings", "verdict",
 	"cpu_us_per_op", "messages_per_op", "bytes_per_op", "syncs_per_op",
+	"faulty_node_downtime_ms", "faulty_node_downtime_upper_ms",
 }
 
 // TestExportAnalyze checks that a trial, its export in each format, and a results directory made from

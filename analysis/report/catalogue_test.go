@@ -87,7 +87,7 @@ func summaryNumbers(t *testing.T, r *section.Report) map[metric.ID]float64 {
 			slices.Reverse(ids)
 		}
 		for heading, x := range numbersOf(table) {
-			heading = strings.TrimSuffix(heading, " within 100 ms")
+			heading = strings.TrimSuffix(heading, " ≤100 ms")
 			at := slices.IndexFunc(ids, func(id metric.ID) bool {
 				return id.Metric().Heading() == heading || i > 0 && id.Metric().Heading() == "fault "+heading
 			})

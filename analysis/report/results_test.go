@@ -86,7 +86,7 @@ func TestAvailabilityCanBeRecounted(t *testing.T) {
 		"one outage in 4 trials": {[]analysis.Input{healthy, down, healthy, healthy}, "write availability", "97.5%"},
 		"no outage":              {[]analysis.Input{healthy}, "write availability", "over 99.80%"},
 		"down at the end":        {[]analysis.Input{served(failing(15*s, 20*s), unchanged, killed(15*s, 16*s))}, "write availability", "≤ 75.1%"},
-		"no probes":              {[]analysis.Input{unprobed}, "success ratio within 10 s", "85%"},
+		"no probes":              {[]analysis.Input{unprobed}, "success ratio ≤10 s", "85%"},
 		"closed without probes":  {[]analysis.Input{closed}, "availability", "not measured"},
 	} {
 		var all []analysis.Summary

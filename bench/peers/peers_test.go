@@ -67,7 +67,7 @@ func TestHTTPRequestsReachTheServer(t *testing.T) {
 	const d = time.Second // a busy machine still completes a request in this time
 	for name, loop := range map[string]func(*httpTarget, int, time.Duration) (float64, error){
 		"nines":                     (*httpTarget).ninesClosedLoop,
-		"nines with its own client": (*httpTarget).ownClosedLoop,
+		"nines with its default client": (*httpTarget).ownClosedLoop,
 		"vegeta":                    (*httpTarget).vegetaClosedLoop,
 	} {
 		target := newHTTPTarget()

@@ -27,7 +27,7 @@ func httpClosedLoops() comparison {
 		metrics: rateMetrics(sessions, "HTTP requests"),
 		ours: []candidate{
 			{"nines, vegeta's client", rates(sessions, closedOnNewTarget((*httpTarget).ninesClosedLoop))},
-			{"nines, own client", rates(sessions, closedOnNewTarget((*httpTarget).ownClosedLoop))},
+			{"nines, default client", rates(sessions, closedOnNewTarget((*httpTarget).ownClosedLoop))},
 		},
 		theirs: []candidate{{"vegeta", rates(sessions, closedOnNewTarget((*httpTarget).vegetaClosedLoop))}},
 	}
@@ -41,7 +41,7 @@ func httpOpenLoops() comparison {
 		metrics: lagMetrics("2,000 HTTP requests/s"),
 		ours: []candidate{
 			{"nines, vegeta's client", measureLag(openOnNewTarget((*httpTarget).ninesOpenLoop))},
-			{"nines, own client", measureLag(openOnNewTarget((*httpTarget).ownOpenLoop))},
+			{"nines, default client", measureLag(openOnNewTarget((*httpTarget).ownOpenLoop))},
 		},
 		theirs: []candidate{{"vegeta", measureLag(openOnNewTarget((*httpTarget).vegetaOpenLoop))}},
 	}

@@ -36,7 +36,7 @@ func (r *Report) results(short, errorsFollow bool) []Table {
 
 	t := Table{Title: resultsTitle(run), Keys: 1, Inline: true, Columns: []Column{nameColumn("system")}}
 	t.addColumns(EstimateOnly, metrics(shown...))
-	good := metricColumn(goodRequests()).headed("success ratio within " + deadlineOf(run))
+	good := metricColumn(goodRequests()).headed("success ratio ≤" + deadlineOf(run))
 	t.Columns = append(t.Columns, up.column, good, nameColumn("consistency").defined(Consistency.Term()))
 	for _, s := range run.Systems {
 		t.add(slices.Concat([]Cell{systemCell(s)}, speedCells(run, s, shown), []Cell{up.cell(s), value(s.Value(goodRequests())), consistencyCell(s)})...)
@@ -49,7 +49,7 @@ func (r *Report) results(short, errorsFollow bool) []Table {
 	}
 	t.define(speed.definition)
 	if view.CountTrials(run.Trials) > len(run.Systems) {
-		t.define("Throughput is the median over trials, and availability and good requests cover all trials together.")
+		t.define("Throughput is the median over trials, and availability and the success ratio cover all trials together.")
 	}
 	t.noteAvailability(run, systems, up)
 	t.noteBest(run)
