@@ -31,8 +31,8 @@ const groupElements = 1 << 18
 // A TxnWriter streams transaction records into a txns.parquet in bounded memory. The file appears at its
 // path when the writer is closed, and never after an error.
 type TxnWriter struct {
-	mu    sync.Mutex // never held across a sleep
-	out   *columnFile[txnRow]
+	mu  sync.Mutex // never held across a sleep
+	out *columnFile[txnRow]
 
 	// Buffered rows, and the backing storage for their pointers and slices. Records are copied, because
 	// the caller may reuse their lists.

@@ -8,7 +8,6 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
-	outages "nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/internal/base/quorum"
@@ -105,9 +104,9 @@ func observe(e *metric.Episode, metrics []metric.Metric) Observation {
 	if e.Writes != nil {
 		o.LostWorkloadWrites = e.Writes.Workload
 	}
-	o.Shared = outages.SharedIn(&s.Gaps, e.Episode, &s.Facts).Length
+	o.Shared = downtime.SharedIn(&s.Gaps, e.Episode, &s.Facts).Length
 	for i := range s.ByShard {
-		o.Shared = max(o.Shared, outages.SharedIn(&s.ByShard[i].Gaps, e.Episode, &s.Facts).Length)
+		o.Shared = max(o.Shared, downtime.SharedIn(&s.ByShard[i].Gaps, e.Episode, &s.Facts).Length)
 	}
 	for _, m := range metrics {
 		if x := m.Episode(e); x.Present() {

@@ -220,6 +220,13 @@ func (r *Relay) Hurts() []string {
 	return append(all, r.failures...)
 }
 
+// Lost returns the number of packets that were lost because the relay could not keep up.
+func (r *Relay) Lost() uint64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.overflow()
+}
+
 // overflow returns the number of packets lost because the relay could not keep up. r.mu must be held.
 func (r *Relay) overflow() uint64 {
 	n := r.lost.Load() + r.fabric.Overflow()
