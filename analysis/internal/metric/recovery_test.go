@@ -39,7 +39,7 @@ func TestRecovery(t *testing.T) {
 		{"the node that was hit", killed, FaultyNodeDowntime, bounded.Observed(3150, false)},
 		{"the worst of the others", killed, OtherNodesDowntime, bounded.Observed(1200, true)},
 		{"all were hit", analysis.Episode{Nodes: []string{"n1"}, ByNode: killed.ByNode[:1]}, OtherNodesDowntime, bounded.Observed(nan, false)},
-		{"nobody was hit", analysis.Episode{ByNode: killed.ByNode}, FaultyNodeDowntime, bounded.Observed(nan, false)},
+		{"no node was hit", analysis.Episode{ByNode: killed.ByNode}, FaultyNodeDowntime, bounded.Observed(nan, false)},
 		{"partial on healing", killed, NodesDownAfter, bounded.Observed(150, false)},
 		{"damage not told", analysis.Episode{Lasting: downtime.Lasting{Share: nan}}, LastingLoss, bounded.Observed(nan, false)},
 	} {
