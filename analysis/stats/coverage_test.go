@@ -146,11 +146,13 @@ func TestCoverages(t *testing.T) {
 		}
 		t.Run(c.String(), func(t *testing.T) {
 			t.Parallel()
-			given, covered, se := measure(uint64(k), try)
+			given, covered, _ := measure(uint64(k), try)
 			t.Logf("given %.3f, covered %.3f", given, covered)
 			if math.Abs(given-c.given) > 0.005+3*math.Sqrt(c.given*(1-c.given)/float64(drawn())) {
 				t.Errorf("an interval was given %.3f of the time, documented is %.3f", given, c.given)
 			}
+			// The error is that of the documented value. That of a sample shrinks just when the sample is too high.
+			se := math.Sqrt(c.measured * (1 - c.measured) / (given * float64(drawn())))
 			if math.Abs(covered-c.measured) > 0.001+3*se {
 				t.Errorf("covered %.4f ± %.4f, documented is %.3f", covered, se, c.measured)
 			}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"testing"
 
@@ -25,14 +24,10 @@ func TestInvalidSystems(t *testing.T) {
 	}
 }
 
-func TestOwnSystemReplacesANewerProtocolOfItsName(t *testing.T) {
+func TestOwnSystemCannotHaveTheNameOfABuiltInOne(t *testing.T) {
 	for _, name := range []string{"epaxos", "percolator", "calvin", "broken-order"} {
-		all, err := adapt([]System{{Name: name, Open: mirror.Open}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if first := all[slices.Index(all.Names(), name)]; first.Declaration == nil {
-			t.Errorf("%s is still the built-in system", name)
+		if _, err := adapt([]System{{Name: name, Open: mirror.Open}}); err == nil || !strings.Contains(err.Error(), name) {
+			t.Errorf("%s: got %v, want an error that names it", name, err)
 		}
 	}
 }

@@ -12,7 +12,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -132,11 +134,13 @@ func MongoDB(t testing.TB, address string, args ...string) Query {
 func RestartMongoDBStandalone(t testing.TB, address string, q Query) {
 	t.Helper()
 	data := regexp.MustCompile(`"dbPath":"([^"]+)"`).FindStringSubmatch(q.Must(t, `{"getCmdLineOpts": 1}`))[1]
+	pid, err := strconv.Atoi(regexp.MustCompile(`"pid":(\d+)`).FindStringSubmatch(q.Must(t, `{"serverStatus": 1}`))[1])
+	if err != nil {
+		t.Fatal(err)
+	}
 	_, _ = q(`{"shutdown": 1, "force": true, "timeoutSecs": 0}`) // the server closes the connection instead of responding
-	Query(func(lock string) (string, error) {
-		pid, err := os.ReadFile(lock)
-		return fmt.Sprintf("%q", pid), err
-	}).Await(t, filepath.Join(data, "mongod.lock"), `""`)
+	// Until the process has exited, it may hold the port or the lock on its data, and its successor would fail.
+	Query(func(string) (string, error) { return fmt.Sprint(syscall.Kill(pid, 0)), nil }).Await(t, "the exit of mongod", syscall.ESRCH.Error())
 	serveMongoDB(t, address, data)
 }
 
