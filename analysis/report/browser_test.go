@@ -273,7 +273,7 @@ func checkInteraction(t *testing.T, b *browser) {
 	b.eval(`HTMLAnchorElement.prototype.click = function() { window.file = this.download + '\n' + decodeURIComponent(this.href.split(',')[1]) }`)
 	for button, begins := range map[string]string{
 		".board button":      "quickstart-median-write-downtime-per-fault.csv\npanel,system,ms,from_ms,to_ms\nkill(leader)",
-		"#summary h3 button": "quickstart-speed-before-the-first-fault-and-availability-under-this-schedule-of-faults.csv\nsystem,throughput",
+		"#summary h3 button": "quickstart-speed-before-the-first-fault-and-availability-under-this-schedule-of-faults.csv\n\ufeffsystem,baseline throughput",
 		".rate button":       "-requests-per-second.csv\ntime_s,within_SLO_ops_s,offered_ops_s,succeeded_ops_s\n0.",
 	} {
 		b.eval(fmt.Sprintf(`document.querySelector(%q).click()`, button))
