@@ -93,7 +93,10 @@ var (
 		return clauseFor(func(o *prober.Outage) { o.Excluded = sampleText })
 	})
 	leaderClause = sync.OnceValue(func() *regexp.Regexp {
-		return clauseFor(func(o *prober.Outage) { o.Leader, o.LeaderAfter = sampleText, sampleLength })
+		seen := func(late bool) string { // if the polls were late, the time is only an upper bound
+			return clauseFor(func(o *prober.Outage) { o.Leader, o.LeaderAfter, o.LeaderLate = sampleText, sampleLength, late }).String()
+		}
+		return regexp.MustCompile(seen(false) + "|" + seen(true))
 	})
 	liveLine = regexp.MustCompile(`(\d\d:\d\d:\d\d\.\d{3}) +(.*\n(?: +[^\d\s].*\n| +\d+[^:\d].*\n)*)`) // nines run wraps long lines
 	oneNode  = regexp.MustCompile(`\bn\d\b`)
