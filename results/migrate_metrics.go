@@ -51,8 +51,9 @@ func MigrateMetric(name string) string {
 	return name
 }
 
-// termStart matches a word where a threshold can have a metric: at its start, after < or >, after "of", or in median().
-var termStart = regexp.MustCompile(`(^\s*median\(|^|<=?|[^-]>=?|\sof\s)\s*([a-z0-9_]+)`)
+// termStart matches a word where a threshold can have a metric: at its start, after < or >, or after "of".
+// In each place it may be within median().
+var termStart = regexp.MustCompile(`(^|<=?|[^-]>=?|\sof\s)\s*(?:median\s*\(\s*)?([a-z0-9_]+)`)
 
 // MigrateThresholds returns stored thresholds with today's names of metrics.
 func MigrateThresholds(stored []string) (all []string) {
