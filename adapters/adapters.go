@@ -12,10 +12,9 @@ import (
 	"slices"
 
 	"nines/adapters/server"
-	"nines/bench"
 	"nines/chaos"
+	"nines/internal/base/suggest"
 	"nines/internal/existing/footprint"
-	"nines/internal/load/sitefault"
 	"nines/internal/run/protocols"
 	"nines/internal/run/setup"
 )
@@ -65,7 +64,7 @@ type Setting = setup.Setting
 type Prepared = setup.Prepared
 
 // serverCaps returns the faults of every real server that nines starts, if its host supports them.
-func serverCaps() chaos.Caps { return server.Caps | server.OfMachines | sitefault.All() }
+func serverCaps() chaos.Caps { return server.Caps | server.OfMachines | chaos.AllSiteCaps() }
 
 // Systems returns the in-process systems. See [Broken] for the negative controls, and [Servers] for the
 // real servers.
@@ -113,7 +112,7 @@ func Lookup(name string) (System, error) {
 			names = append(names, s.Name)
 		}
 	}
-	return System{}, bench.UnknownName("system", name, names)
+	return System{}, suggest.Unknown("system", name, names)
 }
 
 // Effective returns the given settings, with defaults filled in for the missing ones.

@@ -18,9 +18,7 @@ import (
 	"nines/adapters/host/sandbox"
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
-	"nines/adapters/server/etcd/etcdclient"
 	"nines/adapters/server/patroni"
-	"nines/adapters/server/patroni/patroniclient"
 	"nines/adapters/server/route"
 	"nines/adapters/server/servertest"
 	"nines/analysis"
@@ -71,7 +69,7 @@ func compareCatchUpWithEtcdctl(t *testing.T, widest time.Duration) {
 	if !enterSandbox(t) {
 		return
 	}
-	adapter := etcdclient.New(etcd.Config{Binary: binary, Reads: etcd.Linearizable})
+	adapter := etcd.New(etcd.Config{Binary: binary, Reads: etcd.Linearizable})
 	// After a crash, a member would not respond until it had caught up.
 	compareCatchUp(t, fmt.Sprintf(catchUpScenario, "etcd", "pause(n3)"), adapter, widest, func(ctx context.Context, at host.Place) uint64 {
 		ask := exec.CommandContext(ctx, etcdctl, "--endpoints", at.ClientAt(etcd.ClientPort), "endpoint", "status", "--write-out", "json")
@@ -102,7 +100,7 @@ func compareCatchUpWithPsql(t *testing.T, widest time.Duration) {
 	if !enterSandbox(t) {
 		return
 	}
-	adapter := patroniclient.New(patroni.Config{
+	adapter := patroni.New(patroni.Config{
 		Programs: programs, Replication: patroni.Asynchronous, TTL: 2 * time.Minute, LoopWait: time.Second, Retry: 30 * time.Second,
 		Reads: patroni.OfPrimary, Route: route.Hosts, Pool: 4, Dial: 10 * time.Second,
 	})

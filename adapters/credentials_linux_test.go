@@ -24,7 +24,7 @@ import (
 	"nines/adapters/internal/sysfile"
 	"nines/adapters/internal/wire"
 	"nines/adapters/server"
-	"nines/adapters/server/etcd/etcdclient"
+	"nines/adapters/server/etcd"
 	"nines/bench"
 	"nines/internal/base/sleep"
 	"nines/internal/test/nodetest"
@@ -188,7 +188,7 @@ func wantTransferProtected(t *testing.T, all []host.Place) (end func()) {
 
 // podServer runs the command line, the variables and the files of a pod, with the client of a run in pods.
 type podServer struct {
-	*etcdclient.Server
+	*etcd.Server
 	what kubernetes.Workload
 }
 
@@ -204,7 +204,7 @@ func asInPods(sys *adapters.System, l adapters.Launch, w *host.World) (server.Se
 	if err != nil {
 		return nil, err
 	}
-	pods := podServer{s.(*etcdclient.Server), what}
+	pods := podServer{s.(*etcd.Server), what}
 	pods.Binary = l.Binary
 	return pods, nil
 }

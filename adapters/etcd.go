@@ -13,12 +13,10 @@ import (
 	"nines/adapters/replica"
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
-	"nines/adapters/server/etcd/etcdclient"
 	"nines/adapters/system"
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/quorum"
-	"nines/internal/base/recordvalues"
 	"nines/internal/existing/footprint"
 	"nines/internal/run/declared"
 	"nines/results"
@@ -71,7 +69,7 @@ func prepareEtcdServer(s map[string]string) (Prepared, error) {
 	g := results.Guarantees{Reads: reads, Txns: txns, Replicated: true, Source: "https://etcd.io/docs/v3.5/learning/api_guarantees/"}
 	g.Design.ScenarioTiming = true
 	g.LinearizableWrites = true
-	g.Watches = recordvalues.EveryChange
+	g.Watches = results.EveryChange
 	g.CommittedReads = true // a serializable read sees only applied entries
 	return Prepared{
 		Guarantees: g.WithDurability(results.DurableOnPowerLoss, false),
@@ -98,7 +96,7 @@ func checkEtcdLease(election, lease time.Duration) error {
 func launchEtcd(l Launch) (server.Server, error) {
 	c, err := etcd.Parse(l.Settings)
 	c.Binary, c.Secret = l.Binary, l.Secret
-	return etcdclient.New(c), err
+	return etcd.New(c), err
 }
 
 func joinEtcd(e Existing) (server.Server, error) {
@@ -109,7 +107,7 @@ func joinEtcd(e Existing) (server.Server, error) {
 		}
 	}
 	c.Secret = e.Secret
-	s := etcdclient.New(c)
+	s := etcd.New(c)
 	s.Dialer = e.Dial
 	s.BypassLearners = e.Dial == nil || Lodged(e.Settings)
 	if e.Secret == "" {

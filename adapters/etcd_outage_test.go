@@ -12,7 +12,6 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
-	"nines/adapters/server/etcd/etcdclient"
 	"nines/adapters/server/servertest"
 	"nines/analysis"
 	"nines/bench"
@@ -27,7 +26,7 @@ func etcdWithFault(t *testing.T, duration, fault string, beside func([]host.Plac
 	path := testenv.Program(t, "etcd")
 	text := fmt.Sprintf("{systems: [etcd], duration: %s, load: {rate: 50}, workload: {name: ycsb-a, keys: 20}, faults: [%s]}", duration, fault)
 	s := servertest.Trial(t, text, func(w host.World) (bench.Cluster, error) {
-		c, err := server.Start(etcdclient.New(etcd.Config{Binary: path, Reads: etcd.Linearizable}))(w)
+		c, err := server.Start(etcd.New(etcd.Config{Binary: path, Reads: etcd.Linearizable}))(w)
 		if err == nil {
 			beside(w.Site.Places())
 		}

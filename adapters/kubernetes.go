@@ -11,8 +11,8 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/server/etcd"
+	"nines/adapters/system"
 	"nines/chaos"
-	"nines/internal/base/setting"
 )
 
 // selector is the setting that selects the pods of an existing cluster.
@@ -38,9 +38,9 @@ func Lodged(settings map[string]string) bool {
 // ExistingPods describes the pods that the selector setting matches.
 func ExistingPods(set map[string]string) (t *kubernetes.Theirs, err error) {
 	t = &kubernetes.Theirs{IgnoreBudget: set[ignoreBudget]}
-	err = setting.Parse(set, selector, &t.Labels, kubernetes.ParseLabels)
+	err = system.ParseSetting(set, selector, &t.Labels, kubernetes.ParseLabels)
 	if err == nil && set[leaderLabel] != "" {
-		err = setting.Parse(set, leaderLabel, &t.Leader, kubernetes.ParseLabels)
+		err = system.ParseSetting(set, leaderLabel, &t.Leader, kubernetes.ParseLabels)
 	}
 	return t, err
 }

@@ -6,7 +6,6 @@ import (
 	"nines/adapters/internal/native"
 	"nines/adapters/server"
 	"nines/adapters/server/nats"
-	"nines/adapters/server/nats/natsclient"
 	"nines/chaos"
 	"nines/internal/base/quorum"
 	"nines/internal/existing/footprint"
@@ -69,12 +68,12 @@ func launchNATS(l Launch) (server.Server, error) {
 		err = p.Check(l.Settings["version"])
 	}
 	c.Binary, c.Password = l.Binary, l.Secret
-	return natsclient.New(c), err
+	return nats.New(c), err
 }
 
 func joinNATS(e Existing) (server.Server, error) {
 	a, err := nats.ParseAccess(e.Getenv, e.TLS)
-	s := natsclient.NewThere(nats.Config{Reads: e.Settings["reads"]}, a, 1+strings.Count(e.Settings["endpoints"], ","))
+	s := nats.NewThere(nats.Config{Reads: e.Settings["reads"]}, a, 1+strings.Count(e.Settings["endpoints"], ","))
 	s.ReadOnly = e.readOnly()
 	return s, err
 }

@@ -5,7 +5,6 @@ import (
 	"nines/adapters/internal/pgpool"
 	"nines/adapters/server"
 	"nines/adapters/server/patroni"
-	"nines/adapters/server/patroni/patroniclient"
 	"nines/adapters/server/route"
 	"nines/chaos"
 	"nines/internal/base/quorum"
@@ -28,7 +27,7 @@ func patroniServer() System {
 			{Name: "loop_wait", Default: "10s", About: "Interval at which Patroni checks the cluster and the leader renews its lock"},
 			{Name: "retry_timeout", Default: "10s", About: "How long a leader retries renewing its lock before it demotes itself"},
 			{Name: "reads", Default: patroni.OfPrimary, About: "Which node serves reads: primary or any (may be stale)"},
-			{Name: "isolation", Default: string(patroni.ReadCommitted), About: "Isolation level of transactional workloads: read-committed, repeatable-read or serializable"},
+			{Name: "isolation", Default: string(pgpool.ReadCommitted), About: "Isolation level of transactional workloads: read-committed, repeatable-read or serializable"},
 			{Name: "route", Default: string(route.Hosts), About: "How the load reaches the primary: hosts (a multi-host pgx connection string), haproxy, pgbouncer (in front of HAProxy) or " +
 				"nodes (each session is pinned to one node)"},
 			{Name: "pool", Default: "10", About: "Size of the client's connection pool"},
@@ -85,11 +84,11 @@ func preparePatroni(s map[string]string) (Prepared, error) {
 
 // postgresIsolation returns what one of PostgreSQL's isolation levels guarantees, according to
 // https://www.postgresql.org/docs/current/transaction-iso.html.
-func postgresIsolation(level patroni.Isolation) string {
+func postgresIsolation(level pgpool.Isolation) string {
 	switch level {
-	case patroni.Serializable:
+	case pgpool.Serializable:
 		return "serializable"
-	case patroni.RepeatableRead:
+	case pgpool.RepeatableRead:
 		return "snapshot-isolation"
 	}
 	return "read-committed"
@@ -101,13 +100,13 @@ func launchPatroni(l Launch) (server.Server, error) {
 		read = patroni.Parse
 	}
 	c, err := read(l.Settings)
-	return patroniclient.New(c), err
+	return patroni.New(c), err
 }
 
 func joinPatroni(e Existing) (server.Server, error) {
-	isolation, err := patroni.ParseIsolation(e.Settings["isolation"])
+	isolation, err := pgpool.ParseIsolation(e.Settings["isolation"])
 	get := pgpool.WithEndpoints(e.Getenv, e.Settings["endpoints"])
-	s := patroniclient.NewThere(patroni.Config{Reads: e.Settings["reads"], Isolation: isolation}, get)
+	s := patroni.NewThere(patroni.Config{Reads: e.Settings["reads"], Isolation: isolation}, get)
 	s.ReadOnly, s.Timeout = e.readOnly(), e.Timeout
 	s.AcceptUnknownRole = e.acceptsUnknownRole()
 	return s, err

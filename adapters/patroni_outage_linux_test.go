@@ -8,7 +8,6 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/adapters/server/patroni"
-	"nines/adapters/server/patroni/patroniclient"
 	"nines/adapters/server/route"
 	"nines/adapters/server/servertest"
 	"nines/analysis"
@@ -44,7 +43,7 @@ func compareWithPsql(t *testing.T, cfg patroni.Config, fault string, seconds int
 		"faults: [{at: 4s, for: %ds, fault: '%s'}]}", seconds+10, seconds, fault)
 	s := servertest.Trial(t, text, func(w host.World) (bench.Cluster, error) {
 		w.Site = servertest.Sandbox(t, w.Nodes...)
-		c, err := server.Start(patroniclient.New(cfg))(w)
+		c, err := server.Start(patroni.New(cfg))(w)
 		if err != nil {
 			return nil, err
 		}

@@ -9,7 +9,6 @@ import (
 	"nines/adapters/internal/native"
 	"nines/adapters/server"
 	"nines/adapters/server/pg2pc"
-	"nines/adapters/server/pg2pc/pg2pcclient"
 	"nines/adapters/system"
 	"nines/chaos"
 	"nines/internal/run/declared"
@@ -52,5 +51,5 @@ func launchPG2PC(l Launch) (server.Server, error) {
 		return nil, fmt.Errorf("find PostgreSQL: %w", err)
 	}
 	self, err := os.Executable()
-	return pg2pcclient.New(pg2pc.Config{Postgres: filepath.Dir(path), Self: self}), err
+	return pg2pc.New(pg2pc.Config{Postgres: filepath.Dir(path), Self: self}), err
 }

@@ -17,7 +17,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/sandbox"
 	"nines/adapters/server"
-	"nines/adapters/server/pg2pc/pg2pcclient"
+	"nines/adapters/server/pg2pc"
 	"nines/internal/test/nodetest"
 	"nines/internal/test/testenv"
 )
@@ -29,7 +29,7 @@ const (
 )
 
 func TestMain(m *testing.M) {
-	if code, mine := pg2pcclient.Main(os.Args, os.Stderr); mine {
+	if code, mine := pg2pc.Main(os.Args, os.Stderr); mine {
 		os.Exit(code)
 	}
 	if code, mine := sandbox.Main(os.Args, os.Stderr); mine {

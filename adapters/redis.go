@@ -8,7 +8,6 @@ import (
 	"nines/adapters/internal/native"
 	"nines/adapters/server"
 	"nines/adapters/server/redis"
-	"nines/adapters/server/redis/redisclient"
 	"nines/adapters/server/route"
 	"nines/chaos"
 	"nines/internal/base/quorum"
@@ -67,7 +66,7 @@ func withSentinel(s System, persistenceURL, dataLossURL, waitURL string) System 
 		launch: func(l Launch) (server.Server, error) {
 			c, err := redis.Parse(l.Settings)
 			c.Binary, c.Password, c.Valkey = l.Binary, l.Secret, valkey
-			return redisclient.New(c), err
+			return redis.New(c), err
 		},
 		join: func(e Existing) (server.Server, error) {
 			if valkey {
@@ -85,7 +84,7 @@ func joinRedis(e Existing) (server.Server, error) {
 		return nil, fmt.Errorf("wait: %w", err)
 	}
 	a, err := redis.ParseAccess(e.Getenv, e.TLS)
-	s := redisclient.NewThere(redis.Config{Wait: wait}, a)
+	s := redis.NewThere(redis.Config{Wait: wait}, a)
 	s.ReadOnly, s.Timeout = e.readOnly(), e.Timeout
 	if err != nil || e.Settings["endpoints"] == "" {
 		return s, err

@@ -6,7 +6,6 @@ import (
 	"nines/adapters/internal/native"
 	"nines/adapters/server"
 	"nines/adapters/server/redis"
-	"nines/adapters/server/redis/redisclient"
 	"nines/chaos"
 	"nines/internal/base/quorum"
 )
@@ -71,7 +70,7 @@ func asCluster(s System, title, dataLossURL string) System {
 		c.Binary = l.Binary
 		c.Password = l.Secret
 		c.Valkey = product == "valkey"
-		return redisclient.NewCluster(c), err
+		return redis.NewCluster(c), err
 	}
 	return s
 }

@@ -8,7 +8,6 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/adapters/server/redis"
-	"nines/adapters/server/redis/redisclient"
 	"nines/adapters/server/servertest"
 	"nines/bench"
 	"nines/internal/test/noise"
@@ -34,7 +33,7 @@ func TestAccuracyOutageAsRedisCLISeesIt(t *testing.T) {
 			return nil, err
 		}
 		cfg.Binary = path
-		c, err := server.Start(redisclient.New(cfg))(w)
+		c, err := server.Start(redis.New(cfg))(w)
 		if err != nil {
 			return nil, err
 		}

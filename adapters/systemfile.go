@@ -16,7 +16,6 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
@@ -51,7 +50,7 @@ func fileServers() (all []System) {
 // relative to path. FromFile reads no file and runs nothing.
 func FromFile(path string, text []byte) (System, error) {
 	parse := sysfile.Parse
-	if _, generated := recordvalues.MaelstromCommand(path); generated {
+	if _, generated := results.MaelstromCommand(path); generated {
 		parse = sysfile.ParseBuiltin // it has no directory either
 	}
 	f, err := parse(path, text)

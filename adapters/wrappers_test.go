@@ -12,8 +12,6 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/server"
 	"nines/adapters/server/patroni"
-	"nines/adapters/server/patroni/patroniclient"
-	"nines/internal/existing/clientfuncs"
 )
 
 func noVariables(string) string { return "" }
@@ -21,8 +19,8 @@ func noVariables(string) string { return "" }
 // wantFuncsOf checks that a wrapper has each optional function of a client, apart from those that it must withhold.
 func wantFuncsOf(t *testing.T, client, wrapper any, withheld ...string) {
 	t.Helper()
-	outer := reflect.ValueOf(clientfuncs.Of(wrapper))
-	for field, inner := range reflect.ValueOf(clientfuncs.Of(client)).Fields() {
+	outer := reflect.ValueOf(server.FuncsOf(wrapper))
+	for field, inner := range reflect.ValueOf(server.FuncsOf(client)).Fields() {
 		got := !outer.FieldByIndex(field.Index).IsNil()
 		if want := !slices.Contains(withheld, field.Name); !inner.IsNil() && got != want {
 			t.Errorf("%T has %s of %T: %t, want %t", wrapper, field.Name, client, got, want)
@@ -31,7 +29,7 @@ func wantFuncsOf(t *testing.T, client, wrapper any, withheld ...string) {
 }
 
 func TestExistingPostgreSQLDropsNothing(t *testing.T) {
-	wantFuncsOf(t, pgpool.Join(pgpool.Options{}), patroniclient.NewThere(patroni.Config{}, noVariables))
+	wantFuncsOf(t, pgpool.Join(pgpool.Options{}), patroni.NewThere(patroni.Config{}, noVariables))
 }
 
 func TestSystemFilesDropNothing(t *testing.T) {
@@ -82,7 +80,7 @@ func TestSystemFilesDropNothing(t *testing.T) {
 				wantFuncsOf(t, client, must(f.NewServer(nil, "", config.Existing)))
 				if protocol != "amqp" {
 					sharded := must(parse(shards).NewServer(nil, "", config.Existing))
-					wantFuncsOf(t, client, sharded.(*sysfile.Server).Funcs, notForShards...)
+					wantFuncsOf(t, client, sharded.(*sysfile.Server).ClientFuncs, notForShards...)
 				}
 			}
 

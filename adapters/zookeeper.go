@@ -8,11 +8,9 @@ import (
 	"nines/adapters/replica"
 	"nines/adapters/server"
 	"nines/adapters/server/zookeeper"
-	"nines/adapters/server/zookeeper/zookeeperclient"
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/quorum"
-	"nines/internal/base/recordvalues"
 	"nines/internal/existing/footprint"
 	"nines/results"
 )
@@ -49,7 +47,7 @@ func prepareZooKeeper(s map[string]string) (Prepared, error) {
 	}
 	g := results.Guarantees{Reads: "local", Replicated: true, Source: "https://zookeeper.apache.org/doc/current/zookeeperProgrammers.html#ch_zkGuarantees"}
 	g.LinearizableWrites = true
-	g.Watches = recordvalues.LatestValue
+	g.Watches = results.LatestValue
 	g.CommittedReads = true
 	g = g.WithDurability(results.DurableOnPowerLoss, false)
 	if s["endpoints"] != "" {
@@ -72,7 +70,7 @@ func checkZooKeeperLease(tick, lease time.Duration) error {
 func launchZooKeeper(l Launch) (server.Server, error) {
 	c, err := zookeeper.Parse(l.Settings)
 	c.Binary = l.Binary
-	return zookeeperclient.New(c), err
+	return zookeeper.New(c), err
 }
 
 func joinZooKeeper(e Existing) (server.Server, error) {
@@ -80,7 +78,7 @@ func joinZooKeeper(e Existing) (server.Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := zookeeperclient.New(c)
+	s := zookeeper.New(c)
 	s.ReadOnly = e.readOnly()
 	s.Access, err = zookeeper.ParseAccess(e.Getenv, e.TLS)
 	return s, err

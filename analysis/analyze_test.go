@@ -16,7 +16,6 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/test/property"
 	"nines/results"
 )
@@ -219,13 +218,13 @@ func TestBaselineStartsWhenSettled(t *testing.T) {
 
 func TestAFailedClientIsNotAnOutage(t *testing.T) {
 	type ending struct {
-		kind recordvalues.Failure
+		kind results.Failure
 		text string
 	}
 	for failure, measured := range map[ending]bool{
-		{"", "faults: n1 did not restart"}:                            true,
-		{recordvalues.ClientFailed, "any text"}:                       false,
-		{recordvalues.NotHealed, "a log says: the client has failed"}: true,
+		{"", "faults: n1 did not restart"}:                       true,
+		{results.ClientFailed, "any text"}:                       false,
+		{results.NotHealed, "a log says: the client has failed"}: true,
 	} {
 		in := recordtest.WithOutages(nil, recordtest.Sec(4, 20))
 		for _, op := range in.Samples { // add a workload that fares like the probes

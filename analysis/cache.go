@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"nines/internal/measurement/trialpart"
 	"nines/results"
 )
 
@@ -66,8 +65,8 @@ func stampOf(dir, by string, f *results.Facts, records []results.File) (string, 
 	derived, err := results.Checksums(dir, results.TrialSummaryFile, results.LatencyFile)
 	sum := sha256.New()
 	fmt.Fprintln(sum, by, records, derived)
-	for part := 1; trialpart.IsLast(f) && part < trialpart.Number(f); part++ {
-		earlier, _ := results.Verify(filepath.Join(dir, "..", trialpart.Name(trialpart.Trial(f), part))) // its own analysis reports damage
+	for part := 1; results.IsLastPart(f) && part < results.PartNumber(f); part++ {
+		earlier, _ := results.Verify(filepath.Join(dir, "..", results.PartName(results.TrialOfPart(f), part))) // its own analysis reports damage
 		fmt.Fprintln(sum, earlier)
 	}
 	return fmt.Sprintf("%x", sum.Sum(nil)), err

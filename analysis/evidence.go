@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/measurement/checkname"
 	"nines/results"
 )
 
@@ -27,7 +26,7 @@ func (s *Summary) NoEvidence() string {
 			failed = append(failed, g.Name)
 		}
 	}
-	return "not valid: " + checkname.Flaws(failed)
+	return "not valid: " + results.CheckFlaws(failed)
 }
 
 // Stands reports whether a trial's results count as evidence. It must have passed its validity checks,

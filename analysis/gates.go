@@ -10,7 +10,6 @@ import (
 	"nines/analysis/internal/speed"
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/verdict"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -67,7 +66,7 @@ func (s *Summary) DescribeChecks(is func(Gate) bool) (all []string) {
 
 // WhyVerdict describes the consistency checks that were not ok.
 func (s *Summary) WhyVerdict() string {
-	if first, others := verdict.FirstIllegal(s.Checks); first != nil && trialkind.Of(&s.Facts).IsImported() {
+	if first, others := verdict.FirstIllegal(s.Checks); first != nil && results.KindOf(&s.Facts).IsImported() {
 		why := fmt.Sprintf("%s %s: %s", first.Name, first.Verdict, first.Why)
 		if len(others) > 0 {
 			why += "; also violated: " + strings.Join(others, ", ")

@@ -3,7 +3,6 @@ package analysis
 import (
 	"time"
 
-	"nines/analysis/internal/allparts"
 	"nines/analysis/internal/availability"
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/handover"
@@ -123,7 +122,7 @@ type Summary struct {
 	// percentiles of its requests leave that time out.
 	LeadIn MS `json:"lead_in_ms,omitzero"`
 	// AllParts is set in the last part of a trial that ran in several. The other fields cover only their own part.
-	AllParts *allparts.Requests `json:"all_parts,omitempty"`
+	AllParts *AllParts `json:"all_parts,omitempty"`
 
 	// Impacts says which metrics of the whole trial the gates that failed or warned can affect.
 	Impacts []Impact `json:"impacts,omitempty"`

@@ -3,7 +3,6 @@ package analysis
 import (
 	"bytes"
 
-	"nines/analysis/internal/allparts"
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/results"
@@ -34,7 +33,7 @@ func Trial(dir string, opts Options) (Summary, error) {
 	if err := <-encoded; err != nil {
 		return Summary{}, err
 	}
-	if s.AllParts, err = allparts.EndingIn(dir, &s.Facts); err != nil {
+	if s.AllParts, err = requestsOfParts(dir, &s.Facts); err != nil {
 		return Summary{}, err
 	}
 	if err := save(dir, &s, latency.Bytes(), records); err != nil {

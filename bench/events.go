@@ -2,9 +2,6 @@ package bench
 
 import (
 	"time"
-
-	"nines/internal/base/faultpart"
-	"nines/internal/base/faultstages"
 )
 
 // An Interval records one fault injection and its healing.
@@ -46,13 +43,13 @@ type Interval struct {
 	// Leaders has the node that the target leader stood for when the injection began, or that of each shard.
 	Leaders []string `json:"leaders,omitempty"`
 
-	Stages []faultstages.Record `json:"stages,omitempty"` // of a long sequence, as far as they were injected
+	Stages []StageRecord `json:"stages,omitempty"` // of a long sequence, as far as they were injected
 
 	Operations []Operation `json:"operations,omitempty"` // the planned maintenance that the fault consisted of; empty in older files
 
 	// Parts says what each call of the fault did to which nodes, and when. It is empty in older files, for faults that
 	// other tools injected, and until the fault has been healed.
-	Parts []faultpart.Part `json:"parts,omitempty"`
+	Parts []FaultPart `json:"parts,omitempty"`
 }
 
 // A Target is one of a fault's selectors with the nodes that it resolved to.

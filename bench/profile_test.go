@@ -10,7 +10,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/internal/test/property"
 )
 
@@ -77,7 +76,7 @@ func TestProfiles(t *testing.T) {
 			if c.p.Steady() != c.changesNot {
 				t.Errorf("steady %v, want %v", c.p.Steady(), c.changesNot)
 			}
-			messagetest.Check(t, messages, c.name, c.p.String(), c.values)
+			golden.Check(t, messages, c.name, c.p.String(), c.values)
 		})
 	}
 	early := bench.Profile{Rate: 100, Ramp: &bench.Ramp{To: 300, Over: 10 * time.Second}}

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
+	"nines/internal/base/suggest"
 	"nines/internal/test/property"
 )
 
@@ -80,7 +81,7 @@ func TestNearest(t *testing.T) {
 		"ycsb-c": "ycsb-a", "YCSB-B": "ycsb-b", "regsiter": "register", "roundrobin": "round-robin",
 		"": "", "x": "", "tpcc": "", "registers": "register",
 	} {
-		if got := bench.Nearest(name, known); got != want {
+		if got := suggest.Nearest(name, known); got != want {
 			t.Errorf("nearest to %q is %q, want %q", name, got, want)
 		}
 	}

@@ -6,8 +6,6 @@ import (
 	"math"
 	"sync/atomic"
 	"time"
-
-	"nines/internal/base/canceled"
 )
 
 // A session is one connection to one node. Checkers treat its ID as one sequential process. Only the
@@ -138,7 +136,7 @@ func (p *slot) reportError(s *Sample, err error) {
 // [Sample.SetReason] ignores those reasons for any other operation.
 func reasonOf(ctx context.Context, err error) Reason {
 	switch {
-	case canceled.Is(ctx, err):
+	case IsCanceled(ctx, err):
 		return ReasonCanceled
 	case errors.Is(err, ErrAborted):
 		return ReasonAborted

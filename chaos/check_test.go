@@ -10,7 +10,6 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/internal/test/property"
 )
 
@@ -112,7 +111,7 @@ func TestCheck(t *testing.T) {
 		{"at(decided, kill(n4))", 3, true},
 	} {
 		err := Check(must(t, c.text), c.n)
-		messagetest.ErrorIf(t, messages, fmt.Sprintf("%s, n=%d", c.text, c.n), err, c.refused)
+		golden.ErrorIf(t, messages, fmt.Sprintf("%s, n=%d", c.text, c.n), err, c.refused)
 	}
 }
 

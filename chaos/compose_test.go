@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // TestSequence checks that each part is healed before the next is injected, and resolves its targets
@@ -34,7 +33,7 @@ func TestSequence(t *testing.T) {
 		if v.Start != s || v.Injected != s || v.HealFrom != 6*s || v.End != 6*s || v.Error != "" || fmt.Sprint(v.Nodes, v.Down) != "[n1 n2 n3] []" {
 			t.Errorf("%+v", v)
 		}
-		messagetest.Check(t, messages, "evidence", v.Evidence, "n1 3.00 1,000 1ms n3 1.00")
+		golden.Check(t, messages, "evidence", v.Evidence, "n1 3.00 1,000 1ms n3 1.00")
 	})
 }
 
@@ -220,7 +219,7 @@ func TestOneOf(t *testing.T) {
 		f.caps = CanKill
 		list := run(t, f, t.Context(), Step{At: s, For: s, Fault: must(t, "one-of(isolate(n1), slow-sync(n1, 1ms))")},
 			Step{At: s, For: s, Fault: must(t, "kill(n1), isolate(n1)")})
-		messagetest.Check(t, messages, "one-of", list[0].NA, "isolate(n1) slow-sync(n1,")
-		messagetest.Check(t, messages, "sequence", list[1].NA, "isolate(n1)")
+		golden.Check(t, messages, "one-of", list[0].NA, "isolate(n1) slow-sync(n1,")
+		golden.Check(t, messages, "sequence", list[1].NA, "isolate(n1)")
 	})
 }

@@ -54,5 +54,5 @@ package chaos
 //  5. If it loads the machine, tell the checks of machine noise in analysis/internal/validity and internal/explore,
 //     which would otherwise blame the machine for its effect.
 //  6. Add it to the built-in scenario storm, or to the exceptions in bench/scenario/storm_test.go.
-//  7. Run make golden PKG=./chaos, which regenerates the tables in package faultkind. Some tests fail until those have
+//  7. Run make golden PKG=./chaos, which regenerates the tables in package bench. Some tests fail until those have
 //     been compiled. Then run make golden.

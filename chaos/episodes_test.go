@@ -9,7 +9,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // healthy adapts a function to [Health].
@@ -203,7 +202,7 @@ func TestEpisodeProblems(t *testing.T) {
 	_, err := Run(t.Context(), Config{Cluster: newFake(3), Base: time.Now(), Steps: []Step{good, other}, Duration: good.Longest(), Health: healthy(nil)})
 	messages.Error(t, "beside another step", err)
 	_, err = Run(t.Context(), Config{Cluster: newFake(3), Base: time.Now(), Steps: []Step{good}, Duration: good.Longest()})
-	messagetest.Error(t, messages, "without Health", err, "Health")
+	golden.Error(t, messages, "without Health", err, "Health")
 }
 
 func TestJitterSpreadsEpisodes(t *testing.T) {

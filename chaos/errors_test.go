@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func TestInjectionFails(t *testing.T) {
@@ -53,11 +52,11 @@ func TestHealingFails(t *testing.T) {
 			list, err := Run(t.Context(), Config{Cluster: f, Base: f.base, Duration: 9 * s, Steps: []Step{
 				{At: s, For: s, Fault: must(t, "kill(all)")},
 			}})
-			messagetest.ErrorIf(t, messages, "of the run", err, failures > 1)
+			golden.ErrorIf(t, messages, "of the run", err, failures > 1)
 			if bad := strings.HasSuffix(list[0].Error, "no port"); bad != (failures > 0) {
 				t.Errorf("%d failures: %+v", failures, list)
 			} else if bad {
-				messagetest.Check(t, messages, "of the interval", list[0].Error, "n2")
+				golden.Check(t, messages, "of the interval", list[0].Error, "n2")
 			}
 			if up := f.up["n1"] && f.up["n3"] && f.up["n2"] == (failures < 2); !up {
 				t.Errorf("%d failures: up %v", failures, f.up)
@@ -77,7 +76,7 @@ func TestHealingHangs(t *testing.T) {
 		if !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("%+v, %v", list, err)
 		}
-		messagetest.Check(t, messages, "of the interval", list[0].Error, "n1")
+		golden.Check(t, messages, "of the interval", list[0].Error, "n1")
 	})
 }
 
@@ -94,7 +93,7 @@ func TestCancel(t *testing.T) {
 		if len(list) != 2 || list[0].End != 7*s || list[1].End != 7*s {
 			t.Fatalf("%+v", list)
 		}
-		messagetest.Check(t, messages, "evidence", list[0].Evidence, "n1 2.00")
+		golden.Check(t, messages, "evidence", list[0].Evidence, "n1 2.00")
 		if now := time.Since(f.base); now != 7*s {
 			t.Errorf("Run returned after %v", now)
 		}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // A fault is healed once the unaffected nodes have served requests for Step.Hold, or after Step.For if
@@ -55,5 +54,5 @@ func TestHoldProblems(t *testing.T) {
 		checkProblems(t, messages, name, problems[:min(1, len(problems))], "hold")
 	}
 	_, err := Run(t.Context(), Config{Cluster: newFake(3), Base: time.Now(), Steps: []Step{good}, Duration: good.Longest(), Health: healthy(nil)})
-	messagetest.Error(t, messages, "without Serves", err, "Serves")
+	golden.Error(t, messages, "without Serves", err, "Serves")
 }

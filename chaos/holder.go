@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/base/faultkind"
+	"nines/bench"
 	"nines/internal/base/humanize"
 )
 
@@ -25,12 +25,12 @@ type Contenders interface {
 // holderKinds are the faults of the target holder. They are not in the table of kinds, because they are written like
 // the faults of nodes that are. They have no selectors, so no node is chosen for them.
 var holderKinds = []kind{
-	holderKind(faultkind.CrashHolder, "crash(holder)", "was down %s, then restarted", Contenders.Crash),
-	holderKind(faultkind.PauseHolder, "pause(holder)", "was paused for %s", Contenders.Pause),
-	holderKind(faultkind.IsolateHolder, "isolate(holder)", "was isolated for %s", Contenders.Isolate),
+	holderKind(bench.KindCrashHolder, "crash(holder)", "was down %s, then restarted", Contenders.Crash),
+	holderKind(bench.KindPauseHolder, "pause(holder)", "was paused for %s", Contenders.Pause),
+	holderKind(bench.KindIsolateHolder, "isolate(holder)", "was isolated for %s", Contenders.Isolate),
 }
 
-var holderWord = TargetWord{faultkind.Holder, "With the workload leader-election: the contender that holds the lock. It is an instance of the application, and no node. " +
+var holderWord = TargetWord{bench.HolderTarget, "With the workload leader-election: the contender that holds the lock. It is an instance of the application, and no node. " +
 	"Only crash, pause and isolate take it. kill(holder) means crash(holder), and partition(holder | rest) means isolate(holder)"}
 
 var errNoContenders = errors.New("the target holder needs the workload leader-election")
@@ -40,13 +40,13 @@ func holderKind(name, usage, evidence string, apply func(Contenders, string) fun
 	inject := func(_ context.Context, t Target, _ *fault, _ [][]int) (Injected, error) {
 		return &holderFault{contender: t.holder, format: evidence, since: time.Now(), heal: apply(t.contenders, t.holder)}, nil
 	}
-	return kind{Name: name, Usage: []string{usage}, inject: inject, effect: faultkind.Unharmed}
+	return kind{Name: name, Usage: []string{usage}, inject: inject, effect: bench.EffectUnharmed}
 }
 
-func (f *fault) hitsHolder() bool { return faultkind.HitsHolder(f.kind.Name) }
+func (f *fault) hitsHolder() bool { return bench.HitsHolder(f.kind.Name) }
 
 // TargetsHolder reports whether a fault, or one that it is composed of, needs [Config.Contenders].
-func TargetsHolder(f Fault) bool { return slices.ContainsFunc(KindsOf(f), faultkind.HitsHolder) }
+func TargetsHolder(f Fault) bool { return slices.ContainsFunc(KindsOf(f), bench.HitsHolder) }
 
 // onHolder replaces a fault whose targets include the holder by the corresponding fault of the holder.
 func (c *call) onHolder(written span) {
@@ -54,7 +54,7 @@ func (c *call) onHolder(written span) {
 	for _, s := range c.f.on {
 		targets = append(targets, s.String())
 	}
-	name := faultkind.OnHolder(c.f.kind.Name, targets)
+	name := bench.KindOnHolder(c.f.kind.Name, targets)
 	i := slices.IndexFunc(holderKinds, func(k kind) bool { return k.Name == name })
 	if i < 0 || c.f.arrow {
 		c.fail(written.Pos, "%s(%s) is not supported, because the holder is an instance of the application and no node: "+

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
 	"nines/internal/measurement/faultrecord"
 )
 
@@ -66,7 +65,7 @@ func runWithContenders(t *testing.T, f *fake, lease time.Duration, steps ...Step
 
 // recordedCalls formats the parts of the holder as fakeContenders logs them.
 func recordedCalls(list []bench.Interval) (calls []string) {
-	how := map[faultkind.Effect]string{faultkind.Stopped: "crash", faultkind.Paused: "pause", faultkind.CutOff: "isolate"}
+	how := map[bench.FaultEffect]string{bench.EffectStopped: "crash", bench.EffectPaused: "pause", bench.EffectCutOff: "isolate"}
 	for i := range list {
 		for _, p := range faultrecord.Parts(&list[i]) {
 			if p.Contender != "" {

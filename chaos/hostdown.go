@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/faultkind"
+	"nines/bench"
 )
 
 // A Silencer makes a node's address unresponsive, as that of a failed machine is.
@@ -76,10 +76,10 @@ func (d *downHosts) Evidence() string {
 func injectionOrder(parts []*fault) []int {
 	order := identityPerm(len(parts))
 	priority := func(i int) int {
-		if faultkind.AddsRequests(parts[i].kind.Name) { // last, so that the requests meet the other parts
+		if bench.AddsRequests(parts[i].kind.Name) { // last, so that the requests meet the other parts
 			return -2
 		}
-		first := []string{hostDownName, faultkind.CrashHolder, faultkind.PauseHolder, faultkind.IsolateHolder, readsOnlyName, moveSlotsName}
+		first := []string{hostDownName, bench.KindCrashHolder, bench.KindPauseHolder, bench.KindIsolateHolder, readsOnlyName, moveSlotsName}
 		return slices.Index(first, parts[i].kind.Name)
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return priority(b) - priority(a) })

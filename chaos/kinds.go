@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/base/faultkind"
+	"nines/bench"
 )
 
 // A Kind documents one kind of fault.
@@ -50,17 +50,17 @@ type kind struct {
 	// capability of its own if it names none in Needs.
 	onSite anySiteFault
 
-	class class // what the analysis assumes about it; make golden copies it to package faultkind
-	// effect is what it does to its nodes, if that is not what [faultkind.Class.Effect] concludes from class.
-	effect faultkind.Effect
+	class class // what the analysis assumes about it; make golden copies it to package bench
+	// effect is what it does to its nodes, if that is not what [bench.FaultClass.Effect] concludes from class.
+	effect bench.FaultEffect
 	search search // how nines explore generates it
 	group  string // set by inGroup
 }
 
 type (
-	class  = faultkind.Class
-	search = faultkind.Search
-	draw   = faultkind.Draw
+	class  = bench.FaultClass
+	search = Search
+	draw   = Draw
 )
 
 // shape is the syntax of a kind's targets.
@@ -131,15 +131,15 @@ func Names() []string {
 }
 
 // Traits returns the rest of the kind's declaration. It is an implementation detail of nines.
-func (k Kind) Traits() faultkind.Traits {
+func (k Kind) Traits() Traits {
 	declared := kindOf(k.Name)
 	if k.Name == failpointKind.Name {
 		declared = &failpointKind
 	}
 	if declared == nil {
-		return faultkind.Traits{}
+		return Traits{}
 	}
-	t := faultkind.Traits{Group: declared.group, Class: declared.class, Search: declared.search}
+	t := Traits{Group: declared.group, Class: declared.class, Search: declared.search}
 	if declared.onSite != nil {
 		t.ImplementedBy = declared.onSite.implementedBy
 	}

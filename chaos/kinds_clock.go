@@ -1,7 +1,5 @@
 package chaos
 
-import "nines/internal/base/faultkind"
-
 // clockKinds are the clock faults. skew and strobe do not affect a node that uses only timers, and drift
 // does not affect one whose timers are independent of the injected clock.
 var clockKinds = []kind{
@@ -12,8 +10,8 @@ var clockKinds = []kind{
 		measure: offset,
 		inject:  skewClocks,
 		search: search{
-			Weight: 1, Role: faultkind.Clock | faultkind.Sustained,
-			Args: func(r *draw) string { return faultkind.Join(r.One(), r.Pick("", "-")+r.Around(0.1, 10).String()) },
+			Weight: 1, Role: RoleClock | RoleSustained,
+			Args: func(r *draw) string { return joinArgs(r.One(), r.Pick("", "-")+r.Around(0.1, 10).String()) },
 		},
 	},
 	{
@@ -26,8 +24,8 @@ var clockKinds = []kind{
 		measure: offsetAndPeriod,
 		inject:  strobeClocks,
 		search: search{
-			Weight: 1, Role: faultkind.Clock,
-			Args: func(r *draw) string { return faultkind.Join(r.One(), r.Around(0.1, 10), r.Period()) },
+			Weight: 1, Role: RoleClock,
+			Args: func(r *draw) string { return joinArgs(r.One(), r.Around(0.1, 10), r.Period()) },
 		},
 	},
 	{
@@ -37,8 +35,8 @@ var clockKinds = []kind{
 		measure: driftRate,
 		inject:  driftClocks,
 		search: search{
-			Weight: 1, Role: faultkind.Clock | faultkind.Sustained,
-			Args: func(r *draw) string { return faultkind.Join(r.One(), r.Pick("-80%", "-30%", "+50%", "+400%")) },
+			Weight: 1, Role: RoleClock | RoleSustained,
+			Args: func(r *draw) string { return joinArgs(r.One(), r.Pick("-80%", "-30%", "+50%", "+400%")) },
 		},
 	},
 }

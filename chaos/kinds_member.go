@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"nines/internal/base/faultkind"
+	"nines/bench"
 	"nines/internal/base/humanize"
 )
 
@@ -15,14 +15,14 @@ var memberKinds = []kind{
 		Does:  "Transfer leadership to the target with the system's own switchover. A transfer that times out, after 5 s or a real server's own limit, is reported as failed. Redis, Valkey, NATS, MongoDB and Patroni with synchronous replication choose the successor themselves, so the target must be follower",
 		check: checkTransferTarget, inject: transferLeader,
 		search: search{Weight: 1, MinNodes: 2, Args: (*draw).Follower},
-		effect: faultkind.Unharmed,
+		effect: bench.EffectUnharmed,
 	},
 	{
 		Name: "remove", Needs: CanMember, Usage: []string{"remove(T)"}, Example: "remove(follower)",
 		Does:  "Remove nodes from the membership. They leave one at a time and are stopped. Healing replaces them",
 		check: checkTwoRemain, inject: removeNodes,
-		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Membership, Args: (*draw).One},
-		effect: faultkind.Stopped,
+		search: search{Weight: 1, MinNodes: 3, Role: RoleMembership, Args: (*draw).One},
+		effect: bench.EffectStopped,
 	},
 	{
 		Name: replaceName, Needs: CanMember, Usage: []string{"replace(T)", "replace(T, order=followers-first, switchover, wait=caught-up)"}, Example: "replace(leader)",
@@ -31,8 +31,8 @@ var memberKinds = []kind{
 		Params:  procedureParams,
 		options: replaceOptions,
 		check:   checkTwoRemain, inject: replaceNodes,
-		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Membership, Args: (*draw).One},
-		effect: faultkind.Unsteady,
+		search: search{Weight: 1, MinNodes: 3, Role: RoleMembership, Args: (*draw).One},
+		effect: bench.EffectUnsteady,
 	},
 	{
 		Name: "add", Needs: CanMember, Usage: []string{"add(1)"}, Example: "add(1)",
@@ -40,8 +40,8 @@ var memberKinds = []kind{
 		Params: []Param{{"1", "number of nodes", fmt.Sprintf("1 to %d", MaxSpares)}},
 		shape:  noTarget, measure: count,
 		check: checkSpares, inject: addNodes,
-		search: search{Weight: 1, Role: faultkind.Membership, Args: func(*draw) string { return "1" }},
-		effect: faultkind.Unharmed,
+		search: search{Weight: 1, Role: RoleMembership, Args: func(*draw) string { return "1" }},
+		effect: bench.EffectUnharmed,
 	},
 }
 

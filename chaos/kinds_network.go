@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"time"
-
-	"nines/internal/base/faultkind"
 )
 
 // networkKinds are the network faults. A fault with a single target T affects every link that starts or
@@ -22,7 +20,7 @@ var networkKinds = []kind{
 		clients: true,
 		check:   checkHasLinks(linksTouching), inject: injectLinks(linksTouching, cut),
 		class:  class{Disables: true, Cuts: true},
-		search: search{Weight: 6, MinNodes: 2, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).One},
+		search: search{Weight: 6, MinNodes: 2, Role: RoleCut | RolePersistent, Args: (*draw).One},
 	},
 	{
 		Name: "partition", Needs: CanLink, Usage: []string{"partition(A | B)", "partition(A | B | C)"}, Example: "partition(leader | rest)",
@@ -32,7 +30,7 @@ var networkKinds = []kind{
 		check:   checkDisjoint, inject: injectLinks(linksBetween, cut),
 		class: class{Cuts: true},
 		search: search{
-			Weight: 4, MinNodes: 2, Role: faultkind.Cut | faultkind.Persistent,
+			Weight: 4, MinNodes: 2, Role: RoleCut | RolePersistent,
 			Args: func(r *draw) string {
 				return r.Pick(r.Minority()+" | rest", "leader | rest", "leader | follower", r.Pair(" | "))
 			},
@@ -45,7 +43,7 @@ var networkKinds = []kind{
 		clients: true,
 		check:   checkHasLinks(linksFromTo), inject: injectLinks(linksFromTo, cut),
 		class:  class{Cuts: true},
-		search: search{Weight: 3, MinNodes: 2, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Arrow},
+		search: search{Weight: 3, MinNodes: 2, Role: RoleCut | RolePersistent, Args: (*draw).Arrow},
 	},
 	{
 		Name: "links", Needs: CanLink, Usage: []string{"links(n1-n2-n3, n3-n4)"}, Example: "links(n1-n2, n2-n3)",
@@ -53,14 +51,14 @@ var networkKinds = []kind{
 		shape: meshes,
 		check: checkHasLinks(linksOutsideGroups), inject: injectPattern(meshPattern),
 		class:  class{Cuts: true},
-		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Mesh},
+		search: search{Weight: 1, MinNodes: 3, Role: RoleCut | RolePersistent, Args: (*draw).Mesh},
 	},
 	{
 		Name: "bridge", Needs: CanLink, Usage: []string{"bridge(T)"}, Example: "bridge(follower)",
 		Does:  "Split the cluster into two random halves that only T connects",
 		check: checkBridge, inject: injectPattern(bridgePattern),
 		class:  class{Cuts: true},
-		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).One},
+		search: search{Weight: 1, MinNodes: 3, Role: RoleCut | RolePersistent, Args: (*draw).One},
 	},
 	{
 		Name: "ring", Needs: CanLink, Usage: []string{"ring()"}, Example: "ring()",
@@ -69,7 +67,7 @@ var networkKinds = []kind{
 		check: checkMinNodes(4, "to cut a link and leave each a majority"), inject: injectPattern(ringPattern),
 		class: class{Cuts: true},
 		search: search{
-			Weight: 1, MinNodes: 4, Role: faultkind.Cut | faultkind.Persistent,
+			Weight: 1, MinNodes: 4, Role: RoleCut | RolePersistent,
 			Args: func(*draw) string { return "" },
 		},
 	},
@@ -80,7 +78,7 @@ var networkKinds = []kind{
 		implied: []selector{{role: leader}},
 		check:   checkHub, inject: injectPattern(starPattern),
 		class:  class{Cuts: true},
-		search: search{Weight: 1, MinNodes: 4, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Follower},
+		search: search{Weight: 1, MinNodes: 4, Role: RoleCut | RolePersistent, Args: (*draw).Follower},
 	},
 	{
 		Name: "constrained", Needs: CanLead, Usage: []string{"constrained(T, 250ms)"}, Example: "constrained(follower, 250ms)",
@@ -93,8 +91,8 @@ var networkKinds = []kind{
 		check: checkHub, inject: injectPhases(constrainedPhases),
 		class: class{Cuts: true},
 		search: search{
-			Weight: 1, MinNodes: 4, Role: faultkind.Cut | faultkind.Persistent,
-			Args: func(r *draw) string { return faultkind.Join("follower", min(r.Length/2, r.Around(0.1, 2))) },
+			Weight: 1, MinNodes: 4, Role: RoleCut | RolePersistent,
+			Args: func(r *draw) string { return joinArgs("follower", min(r.Length/2, r.Around(0.1, 2))) },
 		},
 	},
 	{
@@ -104,7 +102,7 @@ var networkKinds = []kind{
 		implied: []selector{{role: leader}},
 		check:   checkChain, inject: injectPattern(chainPattern),
 		class:  class{Cuts: true},
-		search: search{Weight: 1, MinNodes: 3, Role: faultkind.Cut | faultkind.Persistent, Args: (*draw).Follower},
+		search: search{Weight: 1, MinNodes: 3, Role: RoleCut | RolePersistent, Args: (*draw).Follower},
 	},
 	{
 		Name: "delay", Needs: CanLink, Usage: []string{"delay(T, 50ms)", "delay(A -> B, 50ms ± 10ms)"}, Example: "delay(leader -> rest, 50ms ± 10ms)",
@@ -117,10 +115,10 @@ var networkKinds = []kind{
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Delay: a.d, Jitter: a.jitter} }),
 		search: search{
-			Weight: 6, MinNodes: 2, Role: faultkind.Sustained,
+			Weight: 6, MinNodes: 2, Role: RoleSustained,
 			Args: func(r *draw) string {
 				d := r.PickTime(r.Around(0.01, 0.2), r.Around(0.2, 1.5))
-				return fmt.Sprintf("%s, %v ± %v", r.Links(), d, max(time.Millisecond, faultkind.Round(time.Duration(r.Float64()*float64(d)))))
+				return fmt.Sprintf("%s, %v ± %v", r.Links(), d, max(time.Millisecond, RoundDuration(time.Duration(r.Float64()*float64(d)))))
 			},
 		},
 	},
@@ -132,8 +130,8 @@ var networkKinds = []kind{
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Loss: a.percent / 100} }),
 		search: search{
-			Weight: 2, MinNodes: 2, Role: faultkind.Sustained,
-			Args: func(r *draw) string { return faultkind.Join(r.Links(), r.Percent()) },
+			Weight: 2, MinNodes: 2, Role: RoleSustained,
+			Args: func(r *draw) string { return joinArgs(r.Links(), r.Percent()) },
 		},
 	},
 	{
@@ -150,8 +148,8 @@ var networkKinds = []kind{
 		shape:  targetOrArrow, measure: percentage,
 		check: checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Duplicate: a.percent / 100} }),
 		search: search{
-			Weight: 1, MinNodes: 2, Role: faultkind.Sustained,
-			Args: func(r *draw) string { return faultkind.Join(r.Links(), r.Percent()) },
+			Weight: 1, MinNodes: 2, Role: RoleSustained,
+			Args: func(r *draw) string { return joinArgs(r.Links(), r.Percent()) },
 		},
 	},
 	{
@@ -165,8 +163,8 @@ var networkKinds = []kind{
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Reorder: a.percent / 100, Late: a.d} }),
 		search: search{
-			Weight: 2, MinNodes: 2, Role: faultkind.Sustained,
-			Args: func(r *draw) string { return faultkind.Join(r.Links(), r.Percent(), r.Around(0.01, 3)) },
+			Weight: 2, MinNodes: 2, Role: RoleSustained,
+			Args: func(r *draw) string { return joinArgs(r.Links(), r.Percent(), r.Around(0.01, 3)) },
 		},
 	},
 	{
@@ -184,7 +182,7 @@ var networkKinds = []kind{
 		}),
 		search: search{
 			Weight: 1, MinNodes: 2,
-			Args: func(r *draw) string { return faultkind.Join(r.Arrow(), r.Around(1, 4)) },
+			Args: func(r *draw) string { return joinArgs(r.Arrow(), r.Around(1, 4)) },
 		},
 	},
 	{
@@ -195,7 +193,7 @@ var networkKinds = []kind{
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Rate: a.rate} }),
 		search: search{
-			Weight: 1, MinNodes: 2, Role: faultkind.Sustained,
+			Weight: 1, MinNodes: 2, Role: RoleSustained,
 			Args: func(r *draw) string { return fmt.Sprintf("%s, %dkB/s", r.Links(), r.Between(1, 500)) },
 		},
 	},
@@ -211,10 +209,10 @@ var networkKinds = []kind{
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectPhases(flakyPhases),
 		search: search{
-			Weight: 2, MinNodes: 2, Role: faultkind.Sustained,
+			Weight: 2, MinNodes: 2, Role: RoleSustained,
 			Args: func(r *draw) string {
 				d := r.Period()
-				return fmt.Sprintf("%s, %v ± %v", r.Links(), d, max(time.Millisecond, faultkind.Round(d/2)))
+				return fmt.Sprintf("%s, %v ± %v", r.Links(), d, max(time.Millisecond, RoundDuration(d/2)))
 			},
 		},
 	},
@@ -227,8 +225,8 @@ var networkKinds = []kind{
 		minDuration: firstChange, minAmount: minPhase,
 		check: checkHasLinks(linksTouching), inject: injectPhases(swizzlePhases),
 		search: search{
-			Weight: 1, MinNodes: 2, Role: faultkind.Sustained,
-			Args: func(r *draw) string { return faultkind.Join("all", r.Period()) },
+			Weight: 1, MinNodes: 2, Role: RoleSustained,
+			Args: func(r *draw) string { return joinArgs("all", r.Period()) },
 		},
 	},
 	{
@@ -241,7 +239,7 @@ var networkKinds = []kind{
 		check:   checkHasLinks(linksAsWritten), inject: injectPhases(resetPhases),
 		search: search{
 			Weight: 1, MinNodes: 2,
-			Args: func(r *draw) string { return faultkind.Join(r.Links(), r.Period()) },
+			Args: func(r *draw) string { return joinArgs(r.Links(), r.Period()) },
 		},
 	},
 }

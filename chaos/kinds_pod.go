@@ -3,7 +3,7 @@ package chaos
 import (
 	"context"
 
-	"nines/internal/base/faultkind"
+	"nines/bench"
 )
 
 // A Replacer is a cluster whose nodes are pods. Kubernetes replaces a pod that is gone, possibly on
@@ -32,30 +32,30 @@ var podKinds = []kind{
 		Name: string(Deleted), Needs: CanReplace, Usage: []string{"delete-pod(T)"}, Example: "delete-pod(leader)",
 		Does:   "Delete pods gracefully, when their disruption budgets allow it. Healing waits until the replacements are ready",
 		inject: replacePods,
-		class:  class{Restart: faultkind.AfterCrash},
+		class:  class{Restart: bench.AfterCrash},
 	},
 	{
 		Name: string(ForceDeleted), Needs: CanReplace, Usage: []string{"force-delete-pod(T)"}, Example: "force-delete-pod(leader)",
 		Does:   "Delete pods without a grace period, like kubectl delete --force. A replacement may start before the old pod's processes have exited",
 		inject: replacePods,
-		class:  class{Restart: faultkind.AfterCrash},
+		class:  class{Restart: bench.AfterCrash},
 	},
 	{
 		Name: string(Evicted), Needs: CanReplace, Usage: []string{"evict-pod(T)"}, Example: "evict-pod(leader)",
 		Does:   "Evict pods through the Eviction API, as an autoscaler does. They may return to the same Kubernetes nodes",
 		inject: replacePods,
-		class:  class{Restart: faultkind.AfterCrash},
+		class:  class{Restart: bench.AfterCrash},
 	},
 	{
 		Name: string(Drained), Needs: CanReplace, Usage: []string{"drain(T)"}, Example: "drain(leader)",
 		Does:   "Evict pods, as kubectl drain would. Only the target pods are evicted, and they stay off their Kubernetes nodes until the fault is healed",
 		inject: replacePods,
-		class:  class{Restart: faultkind.AfterCrash},
+		class:  class{Restart: bench.AfterCrash},
 	},
 	{
 		Name: string(RolledBy), Needs: CanReplace, Usage: []string{"rollout()"}, Example: "rollout()",
 		Does:  "Replace all pods in turn, like kubectl rollout restart. Each pod is replaced when the previous one is ready",
 		shape: noTarget, inject: replacePods,
-		class: class{Restart: faultkind.AfterCrash},
+		class: class{Restart: bench.AfterCrash},
 	},
 }

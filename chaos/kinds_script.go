@@ -1,6 +1,6 @@
 package chaos
 
-import "nines/internal/base/faultkind"
+import "nines/bench"
 
 const markName = "mark"
 
@@ -18,13 +18,13 @@ var scriptKinds = []kind{
 			{"1m", "timeout of each command, by default 1m", "more than 0s"},
 		},
 		script: true, shape: noTarget, inject: runCommand,
-		class: class{Restart: faultkind.AfterCrash}, // the command may restart processes
+		class: class{Restart: bench.AfterCrash}, // the command may restart processes
 	},
 	{
 		Name: markName, Usage: []string{`mark("M")`}, Example: `mark("upgrade begins")`,
 		Does:   "Annotate the report. Use it for events that nines does not cause, such as a deployment",
 		Params: []Param{{"M", "text of the annotation", "one line"}},
 		script: true, shape: noTarget, inject: markOnly,
-		effect: faultkind.Unharmed,
+		effect: bench.EffectUnharmed,
 	},
 }

@@ -9,7 +9,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // machines is a fake cluster of real servers. Unlike fake, it logs a crash as such.
@@ -156,7 +155,7 @@ func TestRefusalToStartAfterCorruptionIsAResult(t *testing.T) {
 		if !v.Failed || v.Error != "" || !strings.HasSuffix(log, "restart n3") {
 			t.Errorf("%+v\n%s", v, log)
 		}
-		messagetest.Check(t, messages, "evidence", v.Evidence, "n2 crc mismatch n3")
+		golden.Check(t, messages, "evidence", v.Evidence, "n2 crc mismatch n3")
 	})
 }
 
@@ -185,7 +184,7 @@ func TestMachineFaultsThatDoNotApply(t *testing.T) {
 			if log != "" {
 				t.Errorf("%s: %+v\n%s", text, v, log)
 			}
-			messagetest.Check(t, messages, text, v.NA, values)
+			golden.Check(t, messages, text, v.NA, values)
 		})
 	}
 	for _, text := range []string{"host-down(n1)", "corrupt(n1)", "crash(n1, etcd)", "isolate(clients)"} {
@@ -213,7 +212,7 @@ func TestTransferToTheSystemsChoice(t *testing.T) {
 			if v.Failed || fmt.Sprint(v.Nodes) != "["+successor+"]" {
 				t.Errorf("%+v", v)
 			}
-			messagetest.Values(t, v.Evidence, "n1 "+successor)
+			golden.Values(t, v.Evidence, "n1 "+successor)
 			messages.Check(t, successor, golden.Words(v.Evidence)) // a poll coincides with the election
 		})
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // TestTransferLeader: a transfer that times out is a result, and one that is refused is an error.
@@ -70,8 +69,8 @@ func TestRemoveOverlapsKill(t *testing.T) {
 				t.Errorf("%s, %s: got %q\nwant %q", c.first, c.second, f.log, log)
 			}
 			name := c.first + ", then " + c.second
-			messagetest.Check(t, messages, name+": first", list[0].Evidence, "n2 2.00")
-			messagetest.Check(t, messages, name+": second", list[1].Evidence, "n2 2.00 n2#2")
+			golden.Check(t, messages, name+": first", list[0].Evidence, "n2 2.00")
+			golden.Check(t, messages, name+": second", list[1].Evidence, "n2 2.00 n2#2")
 		})
 	}
 }
@@ -90,11 +89,11 @@ func TestReplaceWaits(t *testing.T) {
 		if v := list[0]; v.HealFrom != 2*s || v.End != 4*s {
 			t.Errorf("%+v", v)
 		}
-		messagetest.Check(t, messages, "evidence", list[0].Evidence, "n2#2 3.00")
+		golden.Check(t, messages, "evidence", list[0].Evidence, "n2#2 3.00")
 		if v := list[1]; v.Injected != 10*s || v.End != 16*s || v.Evidence == "" {
 			t.Errorf("one by one: %+v", v)
 		}
-		messagetest.Check(t, messages, "a node that is down", list[3].Error, "n2")
+		golden.Check(t, messages, "a node that is down", list[3].Error, "n2")
 	})
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		f.lagging = time.Hour
@@ -102,7 +101,7 @@ func TestReplaceWaits(t *testing.T) {
 		if err != nil || !list[0].Failed || list[0].End != 32*s {
 			t.Errorf("%v, %+v", err, list[0])
 		}
-		messagetest.Check(t, messages, "a node that never catches up", list[0].Evidence, "n2 0 10")
+		golden.Check(t, messages, "a node that never catches up", list[0].Evidence, "n2 0 10")
 	})
 }
 
@@ -165,7 +164,7 @@ func TestSpares(t *testing.T) {
 		for _, v := range list {
 			got = append(got, fmt.Sprint(v.Nodes, v.Error != ""))
 		}
-		messagetest.Check(t, messages, "too few are free", list[2].Error, "2 1")
+		golden.Check(t, messages, "too few are free", list[2].Error, "2 1")
 		want := []string{"[spare-1] false", "[spare-2] false", "[] true", "[spare-1 spare-2] false"}
 		if fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Errorf("got %q\nwant %q", got, want)

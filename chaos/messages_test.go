@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // checkText checks a text of an interval, such as its evidence or its error. The text must contain the
@@ -13,7 +12,7 @@ import (
 func checkText(t *testing.T, messages *golden.Messages, name, text, values string) {
 	t.Helper()
 	if values != "" {
-		messagetest.Check(t, messages, name, text, values)
+		golden.Check(t, messages, name, text, values)
 	} else if text != "" {
 		t.Errorf("%s: got %q, want nothing", name, text)
 	}

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
 	"nines/internal/base/humanize"
 	"nines/internal/measurement/shard"
 )
@@ -34,8 +33,8 @@ var shardKinds = []kind{
 		},
 		shape: noTarget, measure: &measure{check: (*call).move, optional: true},
 		inject: moveSlots,
-		search: search{Weight: 6, Role: faultkind.Sustained | faultkind.Resharding, Args: (*draw).TwoShards},
-		effect: faultkind.Unharmed,
+		search: search{Weight: 6, Role: RoleSustained | RoleResharding, Args: (*draw).TwoShards},
+		effect: bench.EffectUnharmed,
 	},
 }
 

@@ -9,9 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/shard"
 	"nines/internal/test/golden"
+	"nines/results"
 )
 
 // fakeMigration moves slots of two keys each, while the leaders of both shards are up.
@@ -107,7 +107,7 @@ func TestSlotThatStaysOpenIsNotHealed(t *testing.T) {
 		c.migration.stuck = true
 		steps := []Step{{For: s, Fault: must(t, "move-slots()")}}
 		_, err := Run(t.Context(), Config{Cluster: c, Base: c.base, Steps: steps, Duration: 60 * s})
-		if !errors.Is(err, recordvalues.NotHealed) {
+		if !errors.Is(err, results.NotHealed) {
 			t.Errorf("got %v", err)
 		}
 	})

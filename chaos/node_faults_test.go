@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // failing makes an action on a node fail the given number of times, starting with call n.
@@ -86,7 +85,7 @@ func TestNodeFaults(t *testing.T) {
 					{At: s, For: 4 * s, Fault: must(t, c.fault)},
 					{At: 9 * s, For: s, Fault: must(t, "one-way(n1 -> n2)")},
 				}})
-				messagetest.ErrorIf(t, messages, name+": error of the run", err, c.unhealed)
+				golden.ErrorIf(t, messages, name+": error of the run", err, c.unhealed)
 				if left := f.activeFaults(); !c.unhealed && left != nil {
 					t.Errorf("after the run there is still: %q", left)
 				}
@@ -108,7 +107,7 @@ func TestDiskFaultOnStoppedNode(t *testing.T) {
 		list := run(t, f, t.Context(),
 			Step{At: 1 * s, For: 4 * s, Fault: must(t, "kill(n1)")},
 			Step{At: 2 * s, For: 5 * s, Fault: must(t, "io-error(n1)")})
-		messagetest.Check(t, messages, "evidence", list[0].Evidence, "n1 4.00")
+		golden.Check(t, messages, "evidence", list[0].Evidence, "n1 4.00")
 		if v := list[0]; v.Error != "" {
 			t.Errorf("%+v", v)
 		}
@@ -159,7 +158,7 @@ func TestWorkersAreStopped(t *testing.T) {
 		if !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("%+v, %v", list, err)
 		}
-		messagetest.Check(t, messages, "a restart that outlasts the healing", list[0].Error, "crash-loop n1")
+		golden.Check(t, messages, "a restart that outlasts the healing", list[0].Error, "crash-loop n1")
 	})
 }
 
@@ -191,7 +190,7 @@ func TestRollingRestartWaits(t *testing.T) {
 		if !strings.Contains(evidence, "5.0") { // the next digit depends on the order of a poll and an update
 			t.Errorf("%+v", list[0])
 		}
-		messagetest.Values(t, evidence, "2 n1 n2")
+		golden.Values(t, evidence, "2 n1 n2")
 		messages.Check(t, "evidence", golden.Words(evidence))
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // inTurn takes the nodes one at a time, as the procedure says. change restarts or replaces a node. The steps
@@ -84,7 +84,7 @@ func (o *operation) switchOver(nodes []string) bool {
 			continue
 		}
 		o.markInjected()
-		if !o.step(recordvalues.StepSwitchover, []string{node}, func() error { return o.transfer(node, nodes) }) {
+		if !o.step(results.StepSwitchover, []string{node}, func() error { return o.transfer(node, nodes) }) {
 			return false
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // A serverCluster has real servers whose processes nines starts. It tells the phases of a node's start apart.
@@ -87,7 +87,7 @@ func (o *operation) awaitReady(node string) bool {
 		}
 		return nil
 	}
-	return o.step(recordvalues.StepReady, []string{node}, func() error { return o.await(ready) })
+	return o.step(results.StepReady, []string{node}, func() error { return o.await(ready) })
 }
 
 // awaitCatchUp waits until a node has applied what was committed when the wait began.
@@ -116,7 +116,7 @@ func (o *operation) awaitCatchUp(node string) bool {
 		}
 		return nil
 	}
-	return o.step(recordvalues.StepCatchUp, []string{node}, func() error { return o.await(caughtUp) })
+	return o.step(results.StepCatchUp, []string{node}, func() error { return o.await(caughtUp) })
 }
 
 // committed returns the end of the log that a node follows: that of its leader or, if real servers have no leader,

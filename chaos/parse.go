@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/bench"
 	"nines/internal/base/faultexpr"
+	"nines/internal/base/suggest"
 )
 
 // A SyntaxError reports why a text is not a valid fault.
@@ -122,7 +122,7 @@ func (c *checker) explain(m *faultexpr.Mistake) {
 func (c *checker) kind(name span) *kind {
 	k := kindOf(name.Text)
 	if k == nil {
-		c.fail(name.Pos, "%v", bench.UnknownName("fault", name.Text, Names()))
+		c.fail(name.Pos, "%v", suggest.Unknown("fault", name.Text, Names()))
 	}
 	return k
 }

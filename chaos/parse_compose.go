@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/bench"
 	"nines/internal/base/faultexpr"
+	"nines/internal/base/suggest"
 )
 
 // fault checks a whole fault.
@@ -30,7 +30,7 @@ func (c *checker) pointFault(at faultexpr.At) Fault {
 	case !wordSyntax.MatchString(at.Point):
 		c.instead(point, "a failpoint", failpointKind.usage()+", where P is one of "+strings.Join(pointNames(), ", "))
 	case !slices.Contains(pointNames(), at.Point):
-		c.fail(point.Pos, "%v", bench.UnknownName("failpoint", at.Point, pointNames()))
+		c.fail(point.Pos, "%v", suggest.Unknown("failpoint", at.Point, pointNames()))
 	}
 	c.inPoint = true
 	f := &pointFault{point: at.Point, inner: c.together(at.Fault)}

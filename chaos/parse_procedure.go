@@ -3,10 +3,10 @@ package chaos
 import (
 	"slices"
 
-	"nines/bench"
 	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
+	"nines/internal/base/suggest"
+	"nines/results"
 )
 
 // options takes the words that may precede or follow a fault's amount, such as graceful and wait=ready.
@@ -34,7 +34,7 @@ func (c *call) procedureOption(arg span) {
 	}
 	switch field := f.procedure.fieldOf(option); {
 	case !slices.Contains(f.kind.options, option):
-		c.fail(arg.Pos, "%v", bench.UnknownName("option", option, f.kind.options))
+		c.fail(arg.Pos, "%v", suggest.Unknown("option", option, f.kind.options))
 	case *field != "":
 		c.fail(arg.Pos, "%s follows %s: want only one of them", option, *field)
 	case !f.oneAtATime() && (field == &f.procedure.order || field == &f.procedure.wait):
@@ -69,10 +69,10 @@ func (c *checker) trigger(f *fault, at faultexpr.At) {
 // possibleSteps returns the steps of planned maintenance at which a fault can be triggered.
 func (f *fault) possibleSteps() (steps []string) {
 	if f.procedure.switchover != "" {
-		steps = append(steps, recordvalues.StepSwitchover)
+		steps = append(steps, results.StepSwitchover)
 	}
 	if f.kind.Name == replaceName {
-		return append(steps, recordvalues.StepRemove, recordvalues.StepJoin, recordvalues.StepReady, recordvalues.StepCatchUp, recordvalues.StepPromote)
+		return append(steps, results.StepRemove, results.StepJoin, results.StepReady, results.StepCatchUp, results.StepPromote)
 	}
-	return append(steps, recordvalues.StepStop, recordvalues.StepStart, recordvalues.StepReady, recordvalues.StepCatchUp)
+	return append(steps, results.StepStop, results.StepStart, results.StepReady, results.StepCatchUp)
 }

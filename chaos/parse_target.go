@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/bench"
 	"nines/internal/base/faultexpr"
+	"nines/internal/base/suggest"
 )
 
 // targets checks the targets in the syntax of the fault's kind.
@@ -141,7 +141,7 @@ func (c *call) node(t span) int {
 		name, rest := t.Word()
 		_, qualified := rest.Inside("(", ")")
 		if wordSyntax.MatchString(t.Text) || qualified && name.Text != "" && !slices.Contains(targetNames(), name.Text) {
-			c.fail(t.Pos, "%v", bench.UnknownName("target", name.Text, targetNames()))
+			c.fail(t.Pos, "%v", suggest.Unknown("target", name.Text, targetNames()))
 		}
 		c.instead(t, "a target", c.f.kind.usage()+", where a target is one of "+strings.Join(targetNames(), ", "))
 	}

@@ -6,8 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
+	"nines/bench"
 	"nines/internal/measurement/faultrecord"
 )
 
@@ -16,9 +15,9 @@ import (
 // Each call is in exactly one of active and ended, and moves only from the former to the latter.
 type partLog struct {
 	base   time.Time
-	origin faultpart.Origin
-	active []activePart     // injected, and not yet healed; their To and End are unset
-	ended  []faultpart.Part // From <= To <= End
+	origin bench.FaultOrigin
+	active []activePart      // injected, and not yet healed; their To and End are unset
+	ended  []bench.FaultPart // From <= To <= End
 }
 
 // checkEnded returns an error if a call is still active, or an invariant is broken. It does not panic, because the
@@ -37,7 +36,7 @@ func (l *partLog) checkEnded() error {
 
 // An activePart is a call whose injection has begun.
 type activePart struct {
-	faultpart.Part
+	bench.FaultPart
 	in Injected // nil until it has been injected, and if another call does its work
 }
 
@@ -45,17 +44,17 @@ type activePart struct {
 func (l *partLog) begin(f *fault, nodes []string) activePart {
 	effect := cmp.Or(f.kind.effect, f.kind.class.Effect())
 	if f.process() != "" { // the node's other processes keep running, and may start it again
-		effect = faultkind.Unsteady
+		effect = bench.EffectUnsteady
 	}
-	p := faultpart.Part{Kind: f.kind.Name, Graceful: f.graceful, Nodes: distinct(nodes), Effect: effect, Origin: l.origin, From: time.Since(l.base)}
-	return activePart{Part: p}
+	p := bench.FaultPart{Kind: f.kind.Name, Graceful: f.graceful, Nodes: distinct(nodes), Effect: effect, Origin: l.origin, From: time.Since(l.base)}
+	return activePart{FaultPart: p}
 }
 
 // setInjected completes the record of a call. The system may have acted on other nodes than the selected ones.
 func (p *activePart) setInjected(in Injected) {
 	p.in = in
 	if h, ok := in.(*holderFault); ok {
-		p.Contender, p.ContenderEffect = h.contender, faultkind.EffectOnHolder(p.Kind)
+		p.Contender, p.ContenderEffect = h.contender, bench.EffectOnHolder(p.Kind)
 	}
 	if p.Kind != killName { // a kill leaves some of its nodes to a host-down
 		p.Nodes = distinct(in.Nodes())
@@ -110,15 +109,15 @@ func (l *partLog) healed(from, end time.Duration) {
 }
 
 // divided returns the absences of an operation's nodes with the fault that it triggered, and any other call as it is.
-func (p activePart) divided(base time.Time) []faultpart.Part {
+func (p activePart) divided(base time.Time) []bench.FaultPart {
 	operations := operationsIn(p.in)
 	if len(operations) == 0 {
-		return []faultpart.Part{p.Part}
+		return []bench.FaultPart{p.FaultPart}
 	}
 	o := operations[0]
 	if !o.worker.stopped() { // it could not be healed, and its worker still owns the steps
-		return []faultpart.Part{p.Approximated()}
+		return []bench.FaultPart{p.Approximated()}
 	}
 	record := o.record(base)
-	return append(faultrecord.OfOperation(p.Part, &record), o.trigger.recordedParts()...)
+	return append(faultrecord.OfOperation(p.FaultPart, &record), o.trigger.recordedParts()...)
 }

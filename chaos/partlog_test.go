@@ -10,14 +10,12 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
 	"nines/internal/measurement/faultrecord"
 	"nines/internal/test/testenv"
 )
 
 // describeParts returns text such as "pause n1 paused 1s-5s".
-func describeParts(parts []faultpart.Part) string {
+func describeParts(parts []bench.FaultPart) string {
 	var all []string
 	for _, p := range parts {
 		text := fmt.Sprintf("%s %s %s %s %v-%v", p.Origin, p.Kind, strings.Join(p.Nodes, " "), p.Effect, p.From, p.To)
@@ -62,7 +60,7 @@ func TestRecordedParts(t *testing.T) {
 func TestPartLogFindsBrokenInvariants(t *testing.T) {
 	for name, l := range map[string]partLog{
 		"not healed":   {active: []activePart{{}}},
-		"out of order": {ended: []faultpart.Part{{From: 2, To: 1, End: 3}}},
+		"out of order": {ended: []bench.FaultPart{{From: 2, To: 1, End: 3}}},
 	} {
 		if l.checkEnded() == nil {
 			t.Errorf("%s: got no error", name)
@@ -131,13 +129,13 @@ func checkDerivedParts(t *testing.T, v bench.Interval) (exact int) {
 		if p.From > p.To || p.To > p.End {
 			t.Errorf("%s: the times of %+v are out of order", v.Fault, p)
 		}
-		covers := func(d faultpart.Part) bool {
+		covers := func(d bench.FaultPart) bool {
 			outside := func(n string) bool { return !slices.Contains(d.Nodes, n) }
 			within := d.From <= p.From && p.To <= d.To && !slices.ContainsFunc(p.Nodes, outside)
 			return d.Approximate && d.Kind == p.Kind && d.Class() == p.Class() && within
 		}
 		switch {
-		case slices.ContainsFunc(derived, func(d faultpart.Part) bool { return fmt.Sprint(d) == fmt.Sprint(p) }):
+		case slices.ContainsFunc(derived, func(d bench.FaultPart) bool { return fmt.Sprint(d) == fmt.Sprint(p) }):
 			exact++
 		case p.Kind == "restart" && len(v.Operations) == 0: // only the events of a plain restart were recorded
 		case !slices.ContainsFunc(derived, covers):
@@ -146,7 +144,7 @@ func checkDerivedParts(t *testing.T, v bench.Interval) (exact int) {
 	}
 	for _, d := range derived {
 		certain := !d.Approximate && d.Kind != "restart"
-		if certain && !slices.ContainsFunc(recorded, func(p faultpart.Part) bool { return fmt.Sprint(d) == fmt.Sprint(p) }) {
+		if certain && !slices.ContainsFunc(recorded, func(p bench.FaultPart) bool { return fmt.Sprint(d) == fmt.Sprint(p) }) {
 			t.Errorf("%s:\nderived  %+v\nrecorded %+v", v.Fault, d, recorded)
 		}
 	}
@@ -172,7 +170,7 @@ func drawFault(r *draw) (text string, simultaneous bool) {
 	together := func() string {
 		var calls []string
 		for n := 1 + r.IntN(3); len(calls) < n; {
-			if k := kinds[r.IntN(len(kinds))]; k.search.Args != nil && k.shape != noTarget && k.search.Role&faultkind.Membership == 0 {
+			if k := kinds[r.IntN(len(kinds))]; k.search.Args != nil && k.shape != noTarget && k.search.Role&RoleMembership == 0 {
 				calls = append(calls, k.Name+"("+k.search.Args(r)+")")
 			}
 		}
@@ -205,7 +203,7 @@ func TestDerivedPartsAgreeWithRecordedOnes(t *testing.T) {
 			if v.NA != "" || v.Error != "" {
 				return
 			}
-			inexact := func(p faultpart.Part) bool { return p.Kind == "restart" || p.Kind == transferName }
+			inexact := func(p bench.FaultPart) bool { return p.Kind == "restart" || p.Kind == transferName }
 			if exact := checkDerivedParts(t, v); simultaneous && exact != len(v.Parts) && !slices.ContainsFunc(v.Parts, inexact) {
 				t.Errorf("seed %d: %s is derived only approximately", seed, v.Fault)
 			}

@@ -10,7 +10,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // slowPods is a cluster whose pods take some time to be replaced, and that postpones faults at first.
@@ -71,7 +70,7 @@ func TestReplacementTimesOut(t *testing.T) {
 		if err == nil || len(list) != 1 || time.Since(f.base) > 17*time.Minute {
 			t.Fatalf("after %v: %+v, %v", time.Since(f.base), list, err)
 		}
-		messagetest.Check(t, messages, "error", list[0].Error, "16m10s")
+		golden.Check(t, messages, "error", list[0].Error, "16m10s")
 	})
 }
 

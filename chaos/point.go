@@ -5,8 +5,6 @@ import (
 	"context"
 	"fmt"
 	"time"
-
-	"nines/internal/base/faultkind"
 )
 
 // A Point is a failpoint in a protocol, with the state of the node that reached it.
@@ -64,7 +62,7 @@ var failpointKind = kind{
 		{"F", "faults to inject", "one fault, or several joined by +; no sequence, one-of, each-of or nested at"},
 	},
 	group:  "Failpoints",
-	search: search{Role: faultkind.Modifier},
+	search: search{Role: RoleModifier},
 }
 
 // A pointFault is a fault that is injected at a failpoint.

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 var prepared = Point{Name: "prepared", Node: "n3", Coordinator: "n2", Participants: []string{"n2", "n3"}, Txn: 17}
@@ -53,7 +52,7 @@ func TestPointNotReached(t *testing.T) {
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		f.at(5*s+4*s+1, func() { f.reach(prepared) })
 		v := run(t, f, t.Context(), Step{At: 5 * s, For: 4 * s, Fault: must(t, "at(prepared, kill(coordinator))")})[0]
-		messagetest.Check(t, messages, "timeout", v.Error, "prepared 4s")
+		golden.Check(t, messages, "timeout", v.Error, "prepared 4s")
 		if v.Evidence != "" || v.Nodes != nil || v.Start != 5*s || v.End != 9*s {
 			t.Errorf("%+v", v)
 		}
@@ -66,7 +65,7 @@ func TestPointNotReached(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		f.at(6*s, cancel)
 		v := run(t, f, ctx, Step{At: 5 * s, For: 4 * s, Fault: must(t, "at(prepared, kill(coordinator))")})[0]
-		messagetest.Check(t, messages, "canceled", v.Error, "prepared canceled")
+		golden.Check(t, messages, "canceled", v.Error, "prepared canceled")
 		if v.End != 6*s || len(f.armed) > 0 {
 			t.Errorf("%+v", v)
 		}
@@ -99,7 +98,7 @@ func TestPointFails(t *testing.T) {
 			if c.what != "" {
 				name += " with a failed " + c.what
 			}
-			messagetest.Check(t, messages, name, v.Error, c.values)
+			golden.Check(t, messages, name, v.Error, c.values)
 		})
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
 	"nines/internal/base/humanize"
 )
 
@@ -25,8 +24,8 @@ var loadKinds = []kind{
 			"Write downtime then includes time in which only these nodes could have served writes. " +
 			"It is not supported with load agents, a retry policy, or a route other than nodes",
 		check: checkReadsOnly, inject: sendReadsOnly,
-		search: search{MinNodes: 2, Role: faultkind.Modifier},
-		effect: faultkind.Unharmed,
+		search: search{MinNodes: 2, Role: RoleModifier},
+		effect: bench.EffectUnharmed,
 	},
 }
 
@@ -49,7 +48,7 @@ func NeedsSteerer(steps []Step) (needs bool) {
 
 func needsLoad(f Fault) bool {
 	kinds := KindsOf(f)
-	return waitsForAck(f) || slices.Contains(kinds, readsOnlyName) || slices.ContainsFunc(kinds, faultkind.AddsRequests)
+	return waitsForAck(f) || slices.Contains(kinds, readsOnlyName) || slices.ContainsFunc(kinds, bench.AddsRequests)
 }
 
 // KindsOf returns the names of the kinds that a fault is composed of, in order and with repetitions.

@@ -10,7 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 const replaceName = "replace"
@@ -45,10 +45,10 @@ func (r *replacement) replace(node string) bool {
 	nodes := []string{node}
 	c, ok := r.Cluster.(promoter)
 	if ok {
-		return r.step(recordvalues.StepRemove, nodes, func() error { return r.remove(c, node) }) &&
-			r.step(recordvalues.StepJoin, nodes, func() error { return r.join(c, node) })
+		return r.step(results.StepRemove, nodes, func() error { return r.remove(c, node) }) &&
+			r.step(results.StepJoin, nodes, func() error { return r.join(c, node) })
 	}
-	if !r.step(recordvalues.StepJoin, nodes, func() error { return r.swap(node) }) {
+	if !r.step(results.StepJoin, nodes, func() error { return r.swap(node) }) {
 		return false
 	}
 	r.markInjected()
@@ -113,7 +113,7 @@ func (r *replacement) join(c promoter, node string) error {
 
 func (r *replacement) promote(node string) bool {
 	c, ok := r.Cluster.(promoter)
-	return !ok || r.step(recordvalues.StepPromote, []string{node}, func() error { return r.expiredOr(c.Promote(r.stopping, node)) })
+	return !ok || r.step(results.StepPromote, []string{node}, func() error { return r.expiredOr(c.Promote(r.stopping, node)) })
 }
 
 // expiredOr marks the error of an action that was abandoned.

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
 	"nines/internal/base/humanize"
 )
 
@@ -17,20 +16,20 @@ const maxRequests = 1_000_000
 // requestKinds send requests at a stage of a sequence, whose time is not known in advance.
 var requestKinds = []kind{
 	{
-		Name: faultkind.Requests, Needs: CanLink, Usage: []string{"requests(T, 20)"}, Example: "requests(leader, 20)",
+		Name: bench.KindRequests, Needs: CanLink, Usage: []string{"requests(T, 20)"}, Example: "requests(leader, 20)",
 		Does: "Send nodes extra requests of the workload. Use it with a network fault, as in isolate(leader) + requests(leader, 20). " +
-			fmt.Sprintf("They are sent at up to %d per second, until the fault is healed. ", faultkind.RequestRate) +
+			fmt.Sprintf("They are sent at up to %d per second, until the fault is healed. ", bench.AddedRequestRate) +
 			"It is not supported on an existing cluster, or with load agents, a retry policy, a route other than nodes, or the workload messages",
 		Params:  []Param{{"20", "requests for each node", "1 to " + thousands(maxRequests)}},
 		measure: requestCount, inject: sendRequests,
-		effect: faultkind.Unharmed,
+		effect: bench.EffectUnharmed,
 	},
 	{
-		Name: faultkind.ReadKeys, Needs: CanLink, Usage: []string{"read-keys(T)"}, Example: "read-keys(follower)",
+		Name: bench.KindReadKeys, Needs: CanLink, Usage: []string{"read-keys(T)"}, Example: "read-keys(follower)",
 		Does: "Read the workload's keys at each of the nodes. These are the keys that it has tried to write so far, " +
 			"outside transactions. The rate and the limits are those of requests",
 		inject: sendRequests,
-		effect: faultkind.Unharmed,
+		effect: bench.EffectUnharmed,
 	},
 }
 
@@ -55,7 +54,7 @@ func sendRequests(_ context.Context, t Target, f *fault, on [][]int) (Injected, 
 	}
 	r := &extraRequests{cluster: t.Cluster, names: nodeNamesOf(t.Cluster.Nodes(), on)[0]}
 	catchUpLoad(t.Cluster)
-	if f.kind.Name == faultkind.ReadKeys {
+	if f.kind.Name == bench.KindReadKeys {
 		r.end = load.ReadKeys(on[0])
 	} else {
 		r.end = load.Request(on[0], f.amount.n)

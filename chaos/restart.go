@@ -11,7 +11,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // An upgrader is a cluster whose nodes may have a second release: another binary or configuration.
@@ -73,7 +73,7 @@ func (r *restart) run() {
 
 // restart stops some nodes and starts them again.
 func (r *restart) restart(nodes []string) bool {
-	if !r.step(recordvalues.StepStop, nodes, func() error { return r.stop(nodes) }) {
+	if !r.step(results.StepStop, nodes, func() error { return r.stop(nodes) }) {
 		return false
 	}
 	r.markInjected()
@@ -82,11 +82,11 @@ func (r *restart) restart(nodes []string) bool {
 		return nil
 	}
 	if r.fault.amount.d > 0 {
-		r.step(recordvalues.StepDown, nodes, stayDown)
+		r.step(results.StepDown, nodes, stayDown)
 	} else {
 		awaitRank(r.ctx)
 	}
-	return r.step(recordvalues.StepStart, nodes, r.launch)
+	return r.step(results.StepStart, nodes, r.launch)
 }
 
 func (r *restart) stop(nodes []string) error {
@@ -214,9 +214,9 @@ func (r *restart) longestAbsence() (longest time.Duration) {
 	for _, s := range r.steps {
 		for _, n := range s.nodes {
 			switch {
-			case s.action == recordvalues.StepStop:
+			case s.action == results.StepStop:
 				stopped[n] = s.start
-			case s.action == recordvalues.StepCatchUp && !s.abandoned:
+			case s.action == results.StepCatchUp && !s.abandoned:
 				longest = max(longest, s.end.Sub(stopped[n]))
 			}
 		}

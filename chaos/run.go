@@ -10,10 +10,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
-	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/shard"
+	"nines/results"
 )
 
 // Config configures [Run].
@@ -140,7 +138,7 @@ type episode struct {
 func (r *runner) newEpisode(o Occurrence) *episode {
 	return &episode{
 		Occurrence: o, injected: make(chan struct{}), healed: make(chan struct{}),
-		parts: partLog{base: r.Base}, stageParts: partLog{base: r.Base, origin: faultpart.Preparatory},
+		parts: partLog{base: r.Base}, stageParts: partLog{base: r.Base, origin: bench.OriginPreparatory},
 	}
 }
 
@@ -237,7 +235,7 @@ func (t Target) checkSupport(f Fault) error {
 			return errNoSteerer
 		}
 	}
-	if _, ok := t.load.(requester); !ok && slices.ContainsFunc(KindsOf(f), faultkind.AddsRequests) {
+	if _, ok := t.load.(requester); !ok && slices.ContainsFunc(KindsOf(f), bench.AddsRequests) {
 		return errNoRequester
 	}
 	if t.contenders == nil && TargetsHolder(f) {
@@ -364,7 +362,7 @@ func (r *runner) finish(ctx context.Context) ([]bench.Interval, error) {
 			broken = cmp.Or(broken, e.stageParts.checkEnded(), e.parts.checkEnded())
 		}
 	}
-	return list, cmp.Or(recordvalues.NotHealed.Mark(errors.Join(errs...)), broken)
+	return list, cmp.Or(results.NotHealed.Mark(errors.Join(errs...)), broken)
 }
 
 // now returns the time since the base instant.

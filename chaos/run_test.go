@@ -10,7 +10,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // run executes a schedule on a fake cluster in virtual time.
@@ -198,7 +197,7 @@ func TestLeaderIsAwaited(t *testing.T) {
 			Step{At: 5 * s, For: 4 * s, Fault: must(t, "kill(leader)")},
 			Step{At: 6 * s, For: 1 * s, Fault: must(t, "kill(n1)")})
 		v := list[0]
-		messagetest.Check(t, messages, "no leader", v.Error, "5s")
+		golden.Check(t, messages, "no leader", v.Error, "5s")
 		if v.Start != 5*s || v.Injected != 10*s || v.End != 10*s || v.Evidence != "" {
 			t.Errorf("%+v", v)
 		}
@@ -244,8 +243,8 @@ func TestOverlappingFaults(t *testing.T) {
 			Step{At: 3 * s, For: 4 * s, Fault: must(t, "kill(n2)")},
 			Step{At: 4 * s, For: 2 * s, Fault: must(t, "slow-sync(n2, 1ms)")},
 			Step{At: 5 * s, For: 4 * s, Fault: must(t, "kill(n2)")})
-		messagetest.Check(t, messages, "first kill", list[2].Evidence, "n2 4.00")
-		messagetest.Check(t, messages, "second kill", list[4].Evidence, "n2 4.00")
+		golden.Check(t, messages, "first kill", list[2].Evidence, "n2 4.00")
+		golden.Check(t, messages, "second kill", list[4].Evidence, "n2 4.00")
 		for _, v := range list {
 			if v.Error != "" || v.Evidence == "" {
 				t.Errorf("%+v", v)

@@ -10,7 +10,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // addressable is a fake whose nodes have addresses.
@@ -96,7 +95,7 @@ func TestRunScript(t *testing.T) {
 	if v.Error != "" || len(v.Nodes) != 3 {
 		t.Errorf("%+v", v)
 	}
-	messagetest.Check(t, messages, "evidence", v.Evidence, "delete n1 n1.example:1 n2.example:1 n3.example:1 0 back now")
+	golden.Check(t, messages, "evidence", v.Evidence, "delete n1 n1.example:1 n2.example:1 n3.example:1 0 back now")
 }
 
 // The heal command also runs after a failure, a timeout or cancellation.

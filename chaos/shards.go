@@ -8,6 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/base/suggest"
 	"nines/internal/measurement/shard"
 	"nines/results"
 )
@@ -66,7 +67,7 @@ func findShard(shards []group, name string) (int, error) {
 		}
 		names = append(names, g.name)
 	}
-	return -1, bench.UnknownName("shard", name, names)
+	return -1, suggest.Unknown("shard", name, names)
 }
 
 // shardOfNode returns the index of a node's shard, or -1.

@@ -9,10 +9,9 @@ import (
 	"testing/synctest"
 
 	"nines/bench"
-	"nines/internal/base/faultnodes"
+	"nines/internal/measurement/faultrecord"
 	"nines/internal/measurement/shard"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/results"
 )
 
@@ -98,7 +97,7 @@ func TestShardTargets(t *testing.T) {
 			cluster := newSharded()
 			cluster.applied = map[string]uint64{"n3": 1}
 			v := cluster.run(t, c.seed, Step{At: s, For: 2 * s, Fault: must(t, c.fault)})[0]
-			if got := faultnodes.Describe(&v); got != c.want || v.Error != "" || v.Failed {
+			if got := faultrecord.DescribeNodes(&v); got != c.want || v.Error != "" || v.Failed {
 				t.Errorf("%s, seed %d: got %q, want %q: %+v", c.fault, c.seed, got, c.want, v)
 			}
 			if !slices.Equal(v.Behind, []string{"n3"}) {
@@ -175,7 +174,7 @@ func TestCheckSharded(t *testing.T) {
 		{"move-slots()", "none", true},
 	} {
 		err := CheckSharded(must(t, test.text), c.names, layouts[test.layout])
-		messagetest.ErrorIf(t, messages, test.text+", "+test.layout, err, test.refused)
+		golden.ErrorIf(t, messages, test.text+", "+test.layout, err, test.refused)
 	}
 }
 
@@ -194,7 +193,7 @@ func TestParseShards(t *testing.T) {
 		"move-slots(s1, s2, 10%)": "",
 	} {
 		f, err := Parse(text)
-		messagetest.ErrorIf(t, messages, text, err, want == "")
+		golden.ErrorIf(t, messages, text, err, want == "")
 		if err == nil && f.String() != want {
 			t.Errorf("%s prints as %s, want %s", text, f, want)
 		}

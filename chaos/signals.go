@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/base/faultkind"
+	"nines/bench"
 )
 
 // A Crasher kills a node's process, as SIGKILL does. The machine keeps running, so even writes that were
@@ -42,15 +42,15 @@ var signalKinds = []kind{
 		Params:  []Param{{"postgresql", "the only process to kill; by default, all processes of the node. Healing starts it again, unless it has a supervisor, such as Patroni", "a process of the server, such as patroni, postgresql, etcd, redis or sentinel"}},
 		measure: processName,
 		inject:  crashNodes,
-		class:   class{Restart: faultkind.AfterCrash, Disables: true},
-		search:  search{Weight: 4, Role: faultkind.Process | faultkind.Persistent, Args: (*draw).Some},
+		class:   class{Restart: bench.AfterCrash, Disables: true},
+		search:  search{Weight: 4, Role: RoleProcess | RolePersistent, Args: (*draw).Some},
 	},
 	{
 		Name: "stop", Needs: CanStop, Usage: []string{"stop(T)"}, Example: "stop(leader)",
 		Does:   "Shut nodes down gracefully, as for maintenance. A leader may transfer its leadership first",
 		inject: stopNodes,
-		class:  class{Restart: faultkind.AfterCrash, Disables: true},
-		search: search{Weight: 1, Role: faultkind.Process, Args: (*draw).Some},
+		class:  class{Restart: bench.AfterCrash, Disables: true},
+		search: search{Weight: 1, Role: RoleProcess, Args: (*draw).Some},
 	},
 	{
 		Name: "pause", Needs: CanPause, Usage: []string{"pause(T)"}, Example: "pause(leader)",
@@ -62,7 +62,7 @@ var signalKinds = []kind{
 			state:    "paused",
 		},
 		class:  class{Disables: true},
-		search: search{Weight: 4, Role: faultkind.Persistent, Args: (*draw).Some},
+		search: search{Weight: 4, Role: RolePersistent, Args: (*draw).Some},
 	},
 }
 

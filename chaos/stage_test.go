@@ -7,7 +7,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // staged returns a step whose stage kills n3.
@@ -58,7 +57,7 @@ func TestStageFails(t *testing.T) {
 		if err != nil || len(list) != 1 || f.activeFaults() != nil {
 			t.Fatal(list, err, f.activeFaults())
 		}
-		messagetest.Check(t, messages, "nobody is served", list[0].Error, "kill(n3)")
+		golden.Check(t, messages, "nobody is served", list[0].Error, "kill(n3)")
 	})
 	alone := staged(t)
 	alone.Episodes = 0
@@ -80,6 +79,6 @@ func TestStageWithFailedTransfer(t *testing.T) {
 		if err != nil || len(list) == 0 {
 			t.Fatalf("%+v, %v", list, err)
 		}
-		messagetest.Check(t, messages, "error", list[0].Error, "n1 n2")
+		golden.Check(t, messages, "error", list[0].Error, "n1 n2")
 	})
 }

@@ -4,24 +4,24 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/faultnodes"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
+	"nines/internal/measurement/faultrecord"
 )
 
 // recordStage adds the stage that has just been injected to the interval of a long sequence.
 func (r *runner) recordStage(v *bench.Interval, q *activeSequence, targets []bench.Target) {
-	if faultstages.OfLong(v.Fault) == nil {
+	if faultexpr.LongStages(v.Fault) == nil {
 		return
 	}
-	record := faultstages.Record{Start: r.now()}
+	record := bench.StageRecord{Start: r.now()}
 	var stage bench.Interval
-	if roles := slices.DeleteFunc(slices.Clone(targets), faultnodes.IsFixed); len(roles) > 0 {
+	if roles := slices.DeleteFunc(slices.Clone(targets), faultrecord.IsFixed); len(roles) > 0 {
 		stage.Targets, stage.Nodes = roles, q.current.Nodes()
 	}
 	for _, p := range q.target.parts.active {
-		stage.Parts = append(stage.Parts, p.Part)
+		stage.Parts = append(stage.Parts, p.FaultPart)
 	}
-	record.Targets = faultnodes.Describe(&stage)
+	record.Targets = faultrecord.DescribeNodes(&stage)
 	v.Stages = append(v.Stages, record)
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // supervised is a fake whose supervisor restarts nodes after a second.
@@ -41,7 +40,7 @@ func TestRevived(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			messagetest.Check(t, messages, "evidence", list[0].Evidence, "n1 1.00")
+			golden.Check(t, messages, "evidence", list[0].Evidence, "n1 1.00")
 		})
 	}
 }

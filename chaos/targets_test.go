@@ -3,7 +3,7 @@ package chaos
 import (
 	"testing"
 
-	"nines/internal/base/faultnodes"
+	"nines/internal/measurement/faultrecord"
 )
 
 // The record of an injection says which nodes each target stood for. The fake cluster's leader is n1.
@@ -24,7 +24,7 @@ func TestTargetsAreRecorded(t *testing.T) {
 		bubble(t, 3, func(t *testing.T, f *fake) {
 			f.at(2*s, func() { f.reach(prepared) })
 			v := run(t, f, t.Context(), Step{At: s, For: 2 * s, Fault: must(t, fault)})[0]
-			if got := faultnodes.Describe(&v); got != want || len(v.Targets) == 0 {
+			if got := faultrecord.DescribeNodes(&v); got != want || len(v.Targets) == 0 {
 				t.Errorf("%s: got %q, want %q: %+v", fault, got, want, v)
 			}
 		})

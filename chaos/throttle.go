@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/faultkind"
+	"nines/bench"
 	"nines/internal/base/humanize"
 )
 
@@ -33,12 +33,12 @@ var throttleKinds = []kind{{
 	measure: cpuQuota,
 	onSite:  throttleFault{},
 	search: search{
-		Weight: 4, Role: faultkind.CPU | faultkind.Sustained,
-		Args: func(r *draw) string { return faultkind.Join(r.Some(), float64(r.Between(1, 200))/1000) },
+		Weight: 4, Role: RoleCPU | RoleSustained,
+		Args: func(r *draw) string { return joinArgs(r.Some(), float64(r.Between(1, 200))/1000) },
 	},
 }}
 
-func quotaRange() string { return fmt.Sprintf("%v to %v", faultkind.MinQuota, faultkind.MaxQuota) }
+func quotaRange() string { return fmt.Sprintf("%v to %v", bench.MinQuota, bench.MaxQuota) }
 
 // quota checks a number of CPUs.
 func (c *call) quota() amount {
@@ -49,7 +49,7 @@ func (c *call) quota() amount {
 		c.notA(arg, "a number of CPUs such as 0.1")
 	case isPercentage:
 		c.fail(arg.Pos, "%s is a percentage: want a number of CPUs, such as 0.1 for 10%% of one CPU", arg.Text)
-	case x < faultkind.MinQuota || x > faultkind.MaxQuota:
+	case x < bench.MinQuota || x > bench.MaxQuota:
 		c.fail(arg.Pos, "%s is out of range: want %s CPUs, or the fault pause for no CPU time at all", arg.Text, quotaRange())
 	}
 	return amount{quota: x}

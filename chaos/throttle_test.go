@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/messagetest"
+	"nines/internal/test/golden"
 )
 
 // Throttle makes the fake's nodes use their whole quota, but at most half a CPU.
@@ -25,8 +25,8 @@ func TestThrottleReportsTheCPUTimeThatNodesGot(t *testing.T) {
 		list := run(t, f, t.Context(),
 			Step{At: s, For: 2 * s, Fault: must(t, "throttle({n1, n3}, 0.125)")},
 			Step{At: 4 * s, For: s, Fault: must(t, "throttle(n2, 2)")})
-		messagetest.Values(t, list[0].Evidence, "n1 n3 0.1250 1.50")
-		messagetest.Values(t, list[1].Evidence, "n2 0.5000 never")
+		golden.Values(t, list[0].Evidence, "n1 n3 0.1250 1.50")
+		golden.Values(t, list[1].Evidence, "n2 0.5000 never")
 	})
 }
 
@@ -64,6 +64,6 @@ func TestFailedThrottleHealsEveryNode(t *testing.T) {
 		if err == nil || !slices.Equal(site.healed, []string{"n1", "n2"}) {
 			t.Fatalf("healed %v, with the error %v", site.healed, err)
 		}
-		messagetest.Values(t, err.Error(), "n3 unreachable n1 gone")
+		golden.Values(t, err.Error(), "n3 unreachable n1 gone")
 	})
 }

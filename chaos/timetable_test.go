@@ -13,7 +13,6 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/internal/test/property"
 )
 
@@ -170,7 +169,7 @@ func TestPhaseFails(t *testing.T) {
 			return nil
 		}
 		v := run(t, f, t.Context(), Step{At: s, For: s, Fault: must(t, "flaky(n1, 100ms)")})[0]
-		messagetest.Check(t, messages, "a later phase", v.Error, "flaky n1 n2 boom")
+		golden.Check(t, messages, "a later phase", v.Error, "flaky n1 n2 boom")
 	})
 	bubble(t, 3, func(t *testing.T, f *fake) { // an error in the first phase leaves nothing active
 		f.fail = func(what, node string, _ int) error {
@@ -180,7 +179,7 @@ func TestPhaseFails(t *testing.T) {
 			return nil
 		}
 		v := run(t, f, t.Context(), Step{At: s, For: s, Fault: must(t, "swizzle(n1, 100ms)")})[0]
-		messagetest.Check(t, messages, "the first phase", v.Error, "swizzle n2 n1 boom")
+		golden.Check(t, messages, "the first phase", v.Error, "swizzle n2 n1 boom")
 	})
 }
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
 	"nines/internal/base/humanize"
 )
 
@@ -20,7 +19,7 @@ type Leaderer interface {
 	TransferLeader(ctx context.Context, to string) error
 }
 
-const transferName = faultkind.TransferLeader
+const transferName = bench.KindTransferLeader
 
 // A switcher is a [Leaderer] whose system may need longer for a transfer, or may not accept a successor.
 type switcher interface {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/faultpart"
 )
 
 const triggerUsage = "restart(rolling) + at(catch-up, G for 3s)"
@@ -58,7 +57,7 @@ func (t *trigger) arm(ctx context.Context, target Target) *armedTrigger {
 	a := &armedTrigger{trigger: t, reached: make(chan int), injected: make(chan struct{})}
 	target.Rand = forkRand(target.Rand)
 	target.begin, target.armed, target.resolved = nil, nil, nil // they describe the maintenance
-	a.parts = partLog{base: target.parts.base, origin: faultpart.Triggered}
+	a.parts = partLog{base: target.parts.base, origin: bench.OriginTriggered}
 	target.parts = &a.parts
 	a.worker = startWorker(ctx, func(ctx, stopping context.Context) {
 		select {
@@ -115,7 +114,7 @@ func (a *armedTrigger) healFault(ctx context.Context) error {
 }
 
 // recordedParts returns what the fault did, as far as it has ended. a may be nil.
-func (a *armedTrigger) recordedParts() []faultpart.Part {
+func (a *armedTrigger) recordedParts() []bench.FaultPart {
 	if a == nil || !a.worker.stopped() {
 		return nil
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"nines/bench"
 	"nines/bench/scenario"
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/calibrate"
@@ -39,6 +38,7 @@ import (
 	"nines/cmd/internal/version"
 	"nines/cmd/internal/watch"
 	"nines/internal/base/redact"
+	"nines/internal/base/suggest"
 	"nines/internal/run/assembly"
 )
 
@@ -166,5 +166,5 @@ func checkCommand(parser *kong.Kong, args []string) error {
 			names = append(names, c.Name)
 		}
 	}
-	return exit.BadInput(bench.UnknownName("command", args[0], names))
+	return exit.BadInput(suggest.Unknown("command", args[0], names))
 }

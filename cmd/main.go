@@ -17,7 +17,7 @@ import (
 
 	"nines/adapters/host/sandbox"
 	"nines/adapters/host/ssh"
-	"nines/adapters/server/pg2pc/pg2pcclient"
+	"nines/adapters/server/pg2pc"
 	"nines/adapters/system"
 	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/console"
@@ -35,7 +35,7 @@ func Main(systems ...system.System) {
 	if code, mine := kubetarget.Main(os.Args, os.Stdout, os.Stderr); mine {
 		os.Exit(code)
 	}
-	for _, other := range []func([]string, io.Writer) (int, bool){sandbox.Main, ssh.Main, pg2pcclient.Main} {
+	for _, other := range []func([]string, io.Writer) (int, bool){sandbox.Main, ssh.Main, pg2pc.Main} {
 		if code, mine := other(os.Args, os.Stderr); mine {
 			os.Exit(code)
 		}

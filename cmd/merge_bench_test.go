@@ -14,7 +14,6 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
-	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 	"nines/internal/test/testenv"
 	"nines/results"
@@ -68,7 +67,7 @@ func copyIntoSlices(b *testing.B, recorded string, repeats int, summaries bool) 
 	const count = 6
 	inputs := b.TempDir()
 	for index := 1; index <= count; index++ {
-		share := runner.Split([]runner.Plan{{Scenario: s}}, slicing.Slice{Index: index, Count: count})[0].Share
+		share := runner.Split([]runner.Plan{{Scenario: s}}, results.Slice{Index: index, Count: count})[0].Share
 		run, _, err := share.Create(filepath.Join(inputs, fmt.Sprint(index)), s, []string{"nines", "run"}, nil, nil)
 		check(err)
 		for _, p := range share.Of(assembly.List(s)) {

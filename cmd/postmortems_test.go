@@ -10,9 +10,9 @@ import (
 	"nines/adapters/host/sandbox"
 	"nines/analysis/claims"
 	"nines/bench/scenario"
+	"nines/cmd/internal/claimsfile"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/cmd/internal/familyclaims"
 	"nines/internal/run/assembly"
 	"nines/internal/test/testenv"
 	"nines/results"
@@ -24,7 +24,7 @@ func TestPostmortemsMakeClaims(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	file, err := familyclaims.Of("postmortems", assembly.Catalog())
+	file, err := claimsfile.OfFamily("postmortems", assembly.Catalog())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,11 +5,11 @@ import (
 	"strconv"
 	"testing"
 
-	"nines/adapters/controls"
 	"nines/analysis"
 	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/internal/run/assembly"
+	"nines/internal/run/protocols"
 	"nines/internal/test/golden"
 )
 
@@ -20,7 +20,7 @@ func TestScenarioHasAllControls(t *testing.T) {
 		planted := p.System.Settings["planted"] != "false"
 		variants[p.System.Name] = append(variants[p.System.Name], strconv.FormatBool(planted))
 	}
-	for _, c := range controls.All() {
+	for _, c := range protocols.Controls() {
 		if got := variants[c.Name]; !slices.Equal(got, []string{"true", "false"}) {
 			t.Errorf("%s runs with planted = %v", c.Name, got)
 		}

@@ -18,7 +18,6 @@ import (
 	"nines/adapters/replica"
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
-	"nines/adapters/server/etcd/etcdclient"
 	"nines/adapters/server/servertest"
 	"nines/bench"
 	"nines/cmd/internal/clitest"
@@ -37,7 +36,7 @@ func newEtcdCluster(t *testing.T, place func(t *testing.T, nodes ...string) host
 	path := testenv.Program(t, "etcd")
 	nodes := []string{"n1", "n2", "n3"}
 	site := place(t, nodes...)
-	s := etcdclient.New(etcd.Config{Binary: path, Reads: etcd.Linearizable})
+	s := etcd.New(etcd.Config{Binary: path, Reads: etcd.Linearizable})
 	c, err := server.Start(s)(host.World{Nodes: nodes, Site: site, Keys: "theirs/", Timing: replica.Timing{Heartbeat: 100 * time.Millisecond, Election: time.Second}})
 	if err != nil {
 		t.Fatal(err)

@@ -15,7 +15,7 @@ func unnamedAssertions(ps []*pkg) []string {
 	return inspect(ps, func(_ *pkg, f *file, n ast.Node) string {
 		for _, asserted := range assertedTypes(n) {
 			if _, unnamed := asserted.(*ast.InterfaceType); unnamed && !f.test {
-				return "an assertion to an unnamed interface: use clientfuncs.Of for a client, and otherwise declare the interface"
+				return "an assertion to an unnamed interface: use server.FuncsOf for a client, and otherwise declare the interface"
 			}
 		}
 		return ""
@@ -36,11 +36,11 @@ func assertedTypes(n ast.Node) []ast.Expr {
 }
 
 // optionalFile declares the optional functions of clients.
-const optionalFile = "internal/existing/clientfuncs/clientfuncs.go"
+const optionalFile = "adapters/server/clientfuncs.go"
 
 func TestOptionalFuncs(t *testing.T) { reportViolations(t, optionalFuncs(ourPackages(t))) }
 
-// optionalFuncs checks what the compiler cannot: that clientfuncs.Of finds the methods that are meant for it, and that no
+// optionalFuncs checks what the compiler cannot: that server.Of finds the methods that are meant for it, and that no
 // assertion looks for them instead. Clusters have methods of the same names, but those take no type of package host.
 func optionalFuncs(ps []*pkg) []string {
 	want := optionalSignatures(ps)
@@ -64,7 +64,7 @@ func optionalFuncs(ps []*pkg) []string {
 			case signatureOf(n.Type) == want[name]:
 				offered[name] = offered[name] || !f.test
 			case ofClient(name, n.Type):
-				return "clientfuncs.Of ignores this method, because its signature is not " + want[name]
+				return "server.FuncsOf ignores this method, because its signature is not " + want[name]
 			}
 		}
 		return ""
@@ -77,14 +77,14 @@ func optionalFuncs(ps []*pkg) []string {
 	return append(out, inspect(ps, func(_ *pkg, f *file, n ast.Node) string {
 		for _, asserted := range assertedTypes(n) {
 			if name := types.ExprString(asserted); !f.test && (bypasses[name] || bypasses[f.ast.Name.Name+"."+name]) {
-				return "an assertion to " + name + " misses the functions that a wrapper passes on: use clientfuncs.Of"
+				return "an assertion to " + name + " misses the functions that a wrapper passes on: use server.FuncsOf"
 			}
 		}
 		return ""
 	})...)
 }
 
-// optionalSignatures returns the signature of each field of clientfuncs.Funcs.
+// optionalSignatures returns the signature of each field of server.ClientFuncs.
 func optionalSignatures(ps []*pkg) map[string]string {
 	all := make(map[string]string)
 	inspect(ps, func(_ *pkg, f *file, n ast.Node) string {

@@ -48,7 +48,7 @@ func TestRulesDetectViolations(t *testing.T) {
 		{"optional method", optionalFuncs, optionalFile, withMeter, ""},
 		{"optional method that differs", optionalFuncs, optionalFile, withMeter + "func (d) Meter(host.Place) {}", "signature"},
 		{"optional function without a method", optionalFuncs, optionalFile, "package a\n\ntype Funcs struct{ F func() }", "no client"},
-		{"asserted optional method", optionalFuncs, optionalFile, withMeter + "type m interface{ Meter(host.Place) int }\nvar v = x.(m)", "clientfuncs.Of"},
+		{"asserted optional method", optionalFuncs, optionalFile, withMeter + "type m interface{ Meter(host.Place) int }\nvar v = x.(m)", "server.FuncsOf"},
 
 		{"search in a fault", faultTextReaders, "a/a.go", "package a\n\nvar b = strings.Contains(e.Fault, k)", "a/a.go:3: strings.Contains"},
 		{"pattern for a fault", faultTextReaders, "a/a.go", "package a\n\nvar m = re.FindString(cmp.Or(f.Picked, x))", "re.FindString"},
@@ -65,7 +65,7 @@ func TestRulesDetectViolations(t *testing.T) {
 		{"guess of an existing cluster", kindGuesses, "a/a.go", "package a\n\nvar e = f.Host != results.Endpoints", "Host"},
 		{"guess of an import", kindGuesses, "a/a.go", "package a\n\nfunc g() bool { return f.Elsewhere != nil }", "Elsewhere"},
 		{"guard of a field", kindGuesses, "a/a.go", "package a\n\nfunc g() bool { return f.Elsewhere != nil && f.Elsewhere.Final }", ""},
-		{"decision of the kind", kindGuesses, "internal/measurement/trialkind/a.go", "package a\n\nvar w = f.MinOutage > 0", ""},
+		{"decision of the kind", kindGuesses, "results/trialkind.go", "package a\n\nvar w = f.MinOutage > 0", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			ps, err := parse(fstest.MapFS{c.file: {Data: []byte(c.src)}})

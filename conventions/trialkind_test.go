@@ -14,7 +14,7 @@ func TestNoKindGuesses(t *testing.T) { reportViolations(t, kindGuesses(ourPackag
 func kindGuesses(ps []*pkg) []string {
 	return inspect(ps, func(p *pkg, f *file, n ast.Node) string {
 		b, ok := n.(*ast.BinaryExpr)
-		if !ok || f.test || p.dir == "internal/measurement/trialkind" {
+		if !ok || f.test || f.name == "results/trialkind.go" {
 			return ""
 		}
 		field, other := fieldName(b.X), types.ExprString(b.Y)

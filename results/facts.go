@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/unfinished"
 )
 
@@ -41,21 +40,21 @@ type Facts struct {
 	Started    time.Time         `json:"started"`           // wall-clock time of the base instant, the start of the measured period
 
 	// Machine is the machine that ran nines.
-	Machine recordvalues.Machine `json:"machine,omitzero"`
+	Machine Machine `json:"machine,omitzero"`
 
 	// Implementation is set for a library or a reference implementation.
-	Implementation recordvalues.Implementation `json:"implementation,omitzero"`
+	Implementation Implementation `json:"implementation,omitzero"`
 	// Departures are the options in which an in-process library ran with other values than its defaults.
-	Departures []recordvalues.Departure `json:"departures,omitempty"`
+	Departures []Departure `json:"departures,omitempty"`
 
 	// Scenario has the scenario fields that differed from their defaults. It is nil without a scenario.
-	Scenario *recordvalues.Scenario `json:"scenario,omitempty"`
+	Scenario *Scenario `json:"scenario,omitempty"`
 
 	// CPULimit is the quota that every node had for the whole trial, in CPUs, or 0 for none.
 	CPULimit float64 `json:"cpu_limit,omitempty"`
 
 	// CPUModel is set if CPU time was modeled in virtual time.
-	CPUModel *recordvalues.CPUModel `json:"cpu_model,omitempty"`
+	CPUModel *CPUModel `json:"cpu_model,omitempty"`
 
 	// Transport is "tcp" or "messages". If it is empty, faults drop messages on the host inproc, and packets on the others.
 	Transport string `json:"transport,omitempty"`
@@ -123,7 +122,7 @@ type Facts struct {
 	Usage   *Usage        `json:"usage,omitempty"` // resource usage; nil in virtual time and in older files
 	Cost    bench.Cost    `json:"cost"`            // the cluster's cost in the measured period
 	// WorkloadCost is set if the cost of the workload is measured apart, because CPU and Cost include probes or faults.
-	WorkloadCost *recordvalues.WorkloadCost `json:"workload_cost,omitempty"`
+	WorkloadCost *WorkloadCost `json:"workload_cost,omitempty"`
 	// Uncounted means that Cost was not measured: it is unknown, not zero.
 	Uncounted bool    `json:"uncounted,omitempty"`
 	Statuses  []Final `json:"statuses,omitempty"`
@@ -140,7 +139,7 @@ type Facts struct {
 
 	// FailureKind classifies Failure: unavailable, unsupported, client, not-healed, node or load. It is empty for any
 	// other failure.
-	FailureKind recordvalues.Failure `json:"failure_kind,omitempty"`
+	FailureKind Failure `json:"failure_kind,omitempty"`
 
 	Interrupted *Interrupted `json:"interrupted,omitempty"` // set if the user interrupted the measured period
 

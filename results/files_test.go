@@ -11,7 +11,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/quorum"
-	"nines/internal/base/recordvalues"
 )
 
 // recordedTrial returns the directory of a trial with two faults, and the positions of its nodes.
@@ -136,12 +135,12 @@ func TestOnlySchema1IsMigrated(t *testing.T) {
 	}
 	dir := recordedTrial(t, f)
 	got, err := ReadFacts(dir)
-	if err != nil || got.FailureKind != "" || got.Knee != 0 || got.Guarantees.Design != (recordvalues.Design{}) {
+	if err != nil || got.FailureKind != "" || got.Knee != 0 || got.Guarantees.Design != (Design{}) {
 		t.Errorf("schema 2 is read as %+v, %v", got, err)
 	}
 	got, err = ReadFacts(asSchema1(t, dir, f))
-	design := recordvalues.Design{ScenarioTiming: true, Quorum: quorum.Majority()}
-	if err != nil || got.FailureKind != recordvalues.ClientFailed || got.Knee != 3200 || got.Guarantees.Design != design || got.Machine.CPU != "of the run" {
+	design := Design{ScenarioTiming: true, Quorum: quorum.Majority()}
+	if err != nil || got.FailureKind != ClientFailed || got.Knee != 3200 || got.Guarantees.Design != design || got.Machine.CPU != "of the run" {
 		t.Errorf("schema 1 is read as %+v, %v", got, err)
 	}
 	edit(t, dir, FactsFile, func(b []byte) []byte { return bytes.Replace(b, []byte(`"schema": 1`), []byte(`"schema": 3`), 1) })

@@ -9,9 +9,6 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
-
-	"nines/internal/base/labelname"
-	"nines/internal/base/recordvalues"
 )
 
 // A BenchLine is one trial as a Go benchmark.
@@ -20,7 +17,7 @@ type BenchLine struct {
 	Values []Measured
 
 	// Machine is set if the trials ran on several kinds of machine, whose lines benchstat must keep apart.
-	Machine recordvalues.Machine
+	Machine Machine
 }
 
 // A Setting is one part of a benchmark's name.
@@ -53,7 +50,7 @@ func WriteBench(path string, run *Manifest, lines []BenchLine) error {
 			}
 		}
 		words := benchWords(lines)
-		var current recordvalues.Machine
+		var current Machine
 		for _, l := range lines {
 			if l.Machine.Kind() != current.Kind() {
 				current = l.Machine
@@ -80,7 +77,7 @@ func (l BenchLine) text(words map[Setting]string) string {
 		}
 	}
 	var b strings.Builder
-	b.WriteString(labelname.WithoutProcs(name.String()) + " 1")
+	b.WriteString(WithoutProcs(name.String()) + " 1")
 	for _, v := range l.Values {
 		if !math.IsNaN(v.Value) && !math.IsInf(v.Value, 0) {
 			fmt.Fprintf(&b, " %s %s", strconv.FormatFloat(v.Value, 'g', -1, 64), v.Unit)

@@ -2,8 +2,6 @@ package results
 
 import (
 	"slices"
-
-	"nines/internal/base/recordvalues"
 )
 
 // Guarantees are the properties that a system declares, given its settings. They decide the verdict.
@@ -44,13 +42,13 @@ type Guarantees struct {
 	ReportsOutcomes bool `json:"reports_outcomes,omitempty"`
 	// Watches is what the events of a watch guarantee: every-change or latest-value. It is empty if nines cannot watch
 	// the system.
-	Watches recordvalues.WatchLevel `json:"watches,omitempty"`
+	Watches WatchLevel `json:"watches,omitempty"`
 	// Source is the page of the product's documentation that states the guarantees.
 	Source string `json:"source,omitempty"`
 	// Declared holds the guarantees that the scenario gave. The fields above already reflect them.
 	Declared Declared `json:"declared,omitzero"`
 	// Design has what the reports need to know about a built-in system.
-	Design recordvalues.Design `json:"design,omitzero"`
+	Design Design `json:"design,omitzero"`
 }
 
 // NotGuaranteed is the value of [Guarantees].Reads and Txns if the scenario turns the guarantee off.

@@ -1,10 +1,14 @@
 package results
 
 import (
+	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
+
+	"nines/internal/base/humanize"
 )
 
 // Machine describes the machine on which a run was made. Fields that the operating system does not
@@ -18,8 +22,30 @@ type Machine struct {
 	Cores      int        `json:"cores"`
 	GoMaxProcs int        `json:"gomaxprocs"`
 	Memory     uint64     `json:"memory_bytes,omitempty"`
-	Load       [3]float64 `json:"load_average"`         // over 1, 5 and 15 minutes, before the run
-	Filesystem string     `json:"filesystem,omitempty"` // type of the file system that holds the results
+	Load       [3]float64 `json:"load_average,omitzero"` // over 1, 5 and 15 minutes, before the run; only in the manifest
+	Filesystem string     `json:"filesystem,omitempty"`  // type of the file system that holds the results
+}
+
+// Traits describes what may affect the speed of a machine. Machines with equal traits are of the same kind. Memory is
+// rounded, because the kernels of equal machines reserve slightly different amounts.
+func (m Machine) Traits() []string {
+	cpus := humanize.Count(m.Cores, "core")
+	if m.CPU != "" { // not every architecture names it
+		cpus += " of " + m.CPU
+	}
+	if m.GoMaxProcs > 0 && m.GoMaxProcs != m.Cores {
+		cpus += fmt.Sprintf(" (GOMAXPROCS %d)", m.GoMaxProcs)
+	}
+	memory := ""
+	if m.Memory > 0 {
+		memory = fmt.Sprintf("%.0f GiB", float64(m.Memory)/(1<<30))
+	}
+	return []string{cpus, memory, m.Arch, strings.TrimSpace(m.OS + " " + m.Kernel), m.Filesystem}
+}
+
+// Kind joins the traits.
+func (m Machine) Kind() string {
+	return strings.Join(slices.DeleteFunc(m.Traits(), func(trait string) bool { return trait == "" }), ", ")
 }
 
 // ThisMachine describes the current machine. dir is the results directory, which need not exist yet.

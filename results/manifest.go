@@ -11,8 +11,7 @@ import (
 	"time"
 
 	"nines/internal/base/buildid"
-	"nines/internal/base/shellword"
-	"nines/internal/base/slicing"
+	"nines/internal/base/humanize"
 )
 
 // Manifest is the content of manifest.json: what a run was and how to repeat it. It is written when the
@@ -40,7 +39,7 @@ type Manifest struct {
 	// ResumedOn is the machine on which the run was last resumed.
 	ResumedOn *Machine `json:"resumed_on,omitempty"`
 
-	Slice  slicing.Slice `json:"slice,omitzero"`   // set if Trials are only one slice of the scenario's
+	Slice  Slice         `json:"slice,omitzero"`   // set if Trials are only one slice of the scenario's
 	Merged []MergedSlice `json:"merged,omitempty"` // set if the run was merged from slices
 	// Workdir is the working directory in which a slice was started.
 	Workdir string `json:"workdir,omitempty"`
@@ -65,7 +64,7 @@ type Kernel struct {
 
 // CommandLine returns Command as a shell command line, quoted where necessary.
 func (m *Manifest) CommandLine() string {
-	return shellword.Join(m.Command...)
+	return humanize.ShellWords(m.Command...)
 }
 
 func (m *Manifest) kernel() string {

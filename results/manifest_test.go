@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // A complete trial is kept even if the manifest cannot be written, and a resumed run finds it.
@@ -31,7 +30,7 @@ func TestFinishWithoutManifestUpdate(t *testing.T) {
 		t.Fatal("no error")
 	}
 	step, _, _ := strings.Cut(err.Error(), ": ") // the rest is the operating system's
-	messagetest.Check(t, messages, "error", step, "etcdraft-1")
+	golden.Check(t, messages, "error", step, "etcdraft-1")
 	if rec, err := ReadTrial(dir); err != nil || rec.Facts.Failure != "panic" {
 		t.Fatalf("the trial is gone: %v, %+v", err, rec)
 	}
@@ -159,7 +158,7 @@ func TestResumeNotesKernels(t *testing.T) {
 	if w := m.Warnings(); len(w) != 2 {
 		t.Errorf("%q", w)
 	} else {
-		messagetest.Check(t, messages, "second warning", w[1], "2025-01-02 03:04:05 6.2 6.3")
+		golden.Check(t, messages, "second warning", w[1], "2025-01-02 03:04:05 6.2 6.3")
 	}
 	for _, e := range m.Trials {
 		files, err := run.Begin(e.Trial, e.System, 1)

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"nines/internal/base/quorum"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/tree"
 )
 
@@ -36,10 +35,10 @@ func ReadFacts(dir string) (Facts, error) {
 // inferFromNames fills in what schema 1 stated only in a message or a name.
 func (f *Facts) inferFromNames() {
 	if f.FailureKind == "" && strings.Contains(f.Failure, "the client has failed") {
-		f.FailureKind = recordvalues.ClientFailed
+		f.FailureKind = ClientFailed
 	}
 	g := &f.Guarantees
-	if g.Design == (recordvalues.Design{}) {
+	if g.Design == (Design{}) {
 		g.Design.Synchronous = f.Adapter == "3pc"
 		g.Design.ScenarioTiming = f.Adapter == "etcd"
 	}
@@ -78,7 +77,7 @@ func undeclaredQuorum(adapter string, settings map[string]string) quorum.Rule {
 func (f *Facts) inferFromRun(dir string) {
 	lacksScenario := f.Scenario == nil && f.Host != Endpoints
 	lacksDelay := f.Episodes != nil && f.Episodes.Part > 1 && f.Episodes.Delay == 0
-	if f.Machine != (recordvalues.Machine{}) && !lacksScenario && !lacksDelay {
+	if f.Machine != (Machine{}) && !lacksScenario && !lacksDelay {
 		return
 	}
 	run, err := Open(filepath.Join(dir, "..", ".."))
@@ -115,7 +114,7 @@ func (f *Facts) firstDelay(dir string, scenario map[string]any) time.Duration {
 }
 
 // conditionsIn returns the conditions that the fields of a scenario state.
-func conditionsIn(fields map[string]any, virtual bool) *recordvalues.Scenario {
+func conditionsIn(fields map[string]any, virtual bool) *Scenario {
 	if fields["matrix"] != nil && fields["disk"] == nil { // such a scenario omits the default disk, which depends on the time
 		fields["disk"] = map[string]any{"kind": "files"}
 		if virtual {
@@ -133,7 +132,7 @@ func conditionsIn(fields map[string]any, virtual bool) *recordvalues.Scenario {
 		}
 		return fmt.Sprint(at)
 	}
-	s := &recordvalues.Scenario{DiskKind: field("disk.kind")}
+	s := &Scenario{DiskKind: field("disk.kind")}
 	s.DiskSync, _ = time.ParseDuration(field("disk.sync")) // a disk of files has none
 	for _, byDefault := range []Variable{
 		{"host", "inproc"},
@@ -150,7 +149,7 @@ func conditionsIn(fields map[string]any, virtual bool) *recordvalues.Scenario {
 		{"load.forward", "on"},
 	} {
 		if v := field(byDefault.Name); v != "" && v != byDefault.Value {
-			s.Changed = append(s.Changed, recordvalues.ChangedField{Path: byDefault.Name, Value: v, Default: byDefault.Value, Condition: true})
+			s.Changed = append(s.Changed, ChangedField{Path: byDefault.Name, Value: v, Default: byDefault.Value, Condition: true})
 		}
 	}
 	return s

@@ -16,7 +16,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -54,7 +53,7 @@ func TestCreateRefusesNonEmptyDirectory(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := Create(dir, Manifest{})
-	messagetest.Error(t, messages, "not empty", err, "thesis.tex")
+	golden.Error(t, messages, "not empty", err, "thesis.tex")
 	if got := names(t, dir); len(got) != 1 {
 		t.Errorf("now it holds %v", got)
 	}
@@ -176,7 +175,7 @@ func TestFinishFails(t *testing.T) {
 		t.Fatal("no error")
 	}
 	step, _, _ := strings.Cut(err.Error(), ": ") // the rest names a temporary file
-	messagetest.Check(t, messages, "error", step, "etcdraft-1")
+	golden.Check(t, messages, "error", step, "etcdraft-1")
 	if got := names(t, filepath.Join(run.Dir(), TrialsDir)); len(got) != 0 {
 		t.Errorf("left behind: %v", got)
 	}

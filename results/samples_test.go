@@ -17,7 +17,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/internal/test/property"
 )
 
@@ -149,7 +148,7 @@ func TestSamplesWithoutTries(t *testing.T) {
 		t.Errorf("%+v, %v; want %+v", got, err, want)
 	}
 	_, err := ReadSamples(foreign)
-	messagetest.Error(t, messages, "a column of another type", err, "tries")
+	golden.Error(t, messages, "a column of another type", err, "tries")
 }
 
 func TestSamplesRoundTripAny(t *testing.T) {

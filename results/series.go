@@ -2,8 +2,6 @@ package results
 
 import (
 	"path/filepath"
-
-	"nines/internal/base/slicing"
 )
 
 // The names of the files in a directory that holds several runs, each in a subdirectory.
@@ -20,8 +18,8 @@ type Series struct {
 	Command []string `json:"command"` // the command that repeats the runs
 	Runs    []string `json:"runs"`    // their directories, in execution order
 
-	Claims bool          `json:"claims,omitempty"` // the runs test the claims in [ClaimsFile]
-	Slice  slicing.Slice `json:"slice,omitzero"`   // set if each run is only one slice
+	Claims bool  `json:"claims,omitempty"` // the runs test the claims in [ClaimsFile]
+	Slice  Slice `json:"slice,omitzero"`   // set if each run is only one slice
 }
 
 // CreateSeries creates the directory of a series. It fails if dir exists and is not empty.

@@ -4,14 +4,12 @@ import (
 	"cmp"
 
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
-	"nines/internal/base/slicing"
 )
 
 // A MergedSlice is one of the slices of a run that nines merge has combined.
 type MergedSlice struct {
-	Slice   slicing.Slice `json:"slice"`
-	Machine *Machine      `json:"machine,omitempty"` // nil if the slice was missing
+	Slice   Slice    `json:"slice"`
+	Machine *Machine `json:"machine,omitempty"` // nil if the slice was missing
 	// ToComplete is the command line that runs a missing slice, or resumes an incomplete one. It is nil for a complete slice.
 	ToComplete []string `json:"to_complete,omitempty"`
 }
@@ -52,21 +50,20 @@ func (r *Run) ResumeOn(here Machine) error {
 }
 
 // TrialMachine returns the machine of the run's next trial.
-func (m *Manifest) TrialMachine() recordvalues.Machine {
+func (m *Manifest) TrialMachine() Machine {
 	on := cmp.Or(m.ResumedOn, &m.Machine).OfTrial()
 	on.Kernel = m.kernel()
 	return on
 }
 
 // OfTrial returns what a trial records of its machine.
-func (m *Machine) OfTrial() recordvalues.Machine {
-	return recordvalues.Machine{
-		Host: m.Host, OS: m.OS, Arch: m.Arch, Kernel: m.Kernel, CPU: m.CPU,
-		Cores: m.Cores, GoMaxProcs: m.GoMaxProcs, Memory: m.Memory, Filesystem: m.Filesystem,
-	}
+func (m *Machine) OfTrial() Machine {
+	on := *m
+	on.Load = [3]float64{}
+	return on
 }
 
-func (r *Run) trialMachine() recordvalues.Machine {
+func (r *Run) trialMachine() Machine {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.manifest.TrialMachine()

@@ -13,7 +13,6 @@ import (
 	"golang.org/x/perf/benchfmt"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // TestBench parses the file with benchstat's own reader.
@@ -110,7 +109,7 @@ func TestLatency(t *testing.T) {
 	}
 	for tag, counts := range map[string]string{"read": "7 0", "write": "0 1", "cas": "1 0"} {
 		comment := regexp.MustCompile(`\[` + tag + `: .*`).Find(b)
-		messagetest.Check(t, messages, tag, string(comment), counts)
+		golden.Check(t, messages, tag, string(comment), counts)
 	}
 	sums, err := ReadLatency(path, strings.NewReader(string(b)))
 	if err != nil {

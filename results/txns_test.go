@@ -18,7 +18,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/internal/test/property"
 )
 
@@ -261,7 +260,7 @@ func TestBadTxnRecords(t *testing.T) {
 		"too few results":     {ID: 7, Txn: one, Reply: &bench.TxnReply{}},
 		"too many results":    {ID: 8, Txn: one, Reply: &bench.TxnReply{Found: make([]bench.Found, 2)}},
 	} {
-		messagetest.Error(t, messages, name, w.RecordTxn(r), fmt.Sprintf("%#x", r.ID))
+		golden.Error(t, messages, name, w.RecordTxn(r), fmt.Sprintf("%#x", r.ID))
 	}
 }
 

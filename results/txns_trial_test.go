@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // A trial's transactions file is kept in its directory, and its facts say whether there is one.
@@ -35,7 +34,7 @@ func TestTrialWithTxns(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = trial.Finish(Facts{Txns: true}, nil, nil)
-	messagetest.Error(t, messages, "a record that was never begun", err, "Facts.Txns")
+	golden.Error(t, messages, "a record that was never begun", err, "Facts.Txns")
 
 	if trial, err = run.Begin("2pc-3", "2pc", 3); err != nil {
 		t.Fatal(err)

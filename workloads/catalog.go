@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 // An Entry describes one workload of the catalog.
@@ -93,7 +94,7 @@ func complete(name string, cfg Config) (Entry, Config, error) {
 		}
 		return e, cfg, nil
 	}
-	return Entry{}, Config{}, bench.UnknownName("workload", name, Names())
+	return Entry{}, Config{}, suggest.Unknown("workload", name, Names())
 }
 
 // Kinds returns the kinds of operation and micro-operation that a trial of the workload performs, including

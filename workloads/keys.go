@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 // Distribution names a distribution of keys.
@@ -30,7 +30,7 @@ func (d Distribution) validate() error {
 	if slices.Contains(Distributions(), string(d)) {
 		return nil
 	}
-	return bench.UnknownName("distribution", string(d), Distributions())
+	return suggest.Unknown("distribution", string(d), Distributions())
 }
 
 // keys draws keys in [0, n).

@@ -8,7 +8,6 @@ import (
 	"nines/adapters/system"
 	"nines/analysis/txn"
 	"nines/chaos"
-	"nines/internal/load/ownfiles"
 )
 
 // Of returns what the suite needs to know about a declared system with its default settings. For other settings, pass
@@ -42,7 +41,7 @@ func Of(t testing.TB, declaration system.System) System {
 	resizable := d.Nodes == 0 || d.Resizable
 	s.fitsFive = resizable && (d.CheckNodes == nil || d.CheckNodes(5) == nil)
 	if d.OwnFiles {
-		s.unsupported |= ownfiles.Lacks
+		s.unsupported |= chaos.OwnFilesLack
 	}
 	if s.owner == nil {
 		s.owner = commit.Owner

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/internal/measurement/divergence"
 	"nines/results"
 )
 
@@ -69,8 +68,8 @@ func (c *cluster) whyNotConverged() string {
 			return s.Node + " has undecided commands"
 		}
 	}
-	divergence.Trace(c.host, statuses, c.Nodes())
-	if split := divergence.Find(statuses); split != nil {
+	results.TraceDivergence(c.host, statuses, c.Nodes())
+	if split := results.FindDivergence(statuses); split != nil {
 		return split.String()
 	}
 	var behind []string

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"nines/adapters/host/inproc"
-	"nines/adapters/internal/efforttest"
 	"nines/chaos"
+	"nines/internal/test/testenv"
 )
 
 // An effect is a set of things that happen to messages.
@@ -115,7 +115,7 @@ func LinkFaults(t *testing.T, s System) {
 	}
 	s = s.withClock()
 	s.Nodes = 5
-	s.effort = efforttest.Of(t)
+	s.effort = testenv.EffortOf(t)
 	for i, f := range linkFaults {
 		if s.effort.EveryFault || i%4 == 2 { // this sample includes append-loss, for which each protocol has its own code
 			s.testFault(t, f.fault, f.run)

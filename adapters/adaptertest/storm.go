@@ -10,11 +10,11 @@ import (
 
 	"nines/adapters/disk"
 	"nines/adapters/host/inproc"
-	"nines/adapters/internal/efforttest"
 	"nines/adapters/link"
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/test/testenv"
 )
 
 // Storms runs one cluster under random faults for each seed from 1 to n. Nodes are killed, even a
@@ -24,7 +24,7 @@ import (
 // frequent, and logs are short. Afterwards the nodes must converge, and the history with final reads
 // must be linearizable.
 func Storms(t *testing.T, s System, n uint64) {
-	s.effort = efforttest.Of(t)
+	s.effort = testenv.EffortOf(t)
 	s.effort.Storms = n
 	storms(t, s.withClock(), n, registers)
 }
@@ -37,7 +37,7 @@ type load func(c *cluster, period time.Duration) (wait func(), judge func() (ok 
 // runStorms runs the storms of the suite in a subtest.
 func runStorms(t *testing.T, name string, s System, l load) {
 	t.Run(name, func(t *testing.T) {
-		storms(t, s, efforttest.MostStorms, l)
+		storms(t, s, testenv.MostStorms, l)
 		s.skipIfIncomplete(t)
 	})
 }

@@ -20,10 +20,10 @@ import (
 	"runtime"
 	"testing"
 
-	"nines/adapters/internal/efforttest"
 	"nines/adapters/replica"
 	"nines/analysis/txn"
 	"nines/chaos"
+	"nines/internal/test/testenv"
 )
 
 // System describes the system under test. [Of] derives it from a declaration.
@@ -66,7 +66,7 @@ type System struct {
 
 	queued bool
 	clock  *clock
-	effort efforttest.Effort
+	effort testenv.Effort
 }
 
 // test is one test of the suite.
@@ -142,14 +142,14 @@ func Run(t *testing.T, s System) {
 	if s.Queues && !s.clock.real.Load() && !testing.Short() { // the race detector has nothing to find on a single event loop
 		s.queued = true
 		t.Run("queued", func(queued *testing.T) {
-			efforttest.Inherit(queued, t)
+			testenv.InheritEffort(queued, t)
 			runOn(queued, s)
 		})
 	}
 }
 
 func runOn(t *testing.T, s System) {
-	s.effort = efforttest.Of(t)
+	s.effort = testenv.EffortOf(t)
 	runAll(t, s, []test{
 		{"every node serves every operation", anySystem, everyNode},
 		{"a history under faults is linearizable", anySystem, linearizable},

@@ -7,8 +7,8 @@ import (
 
 	"nines/adapters/adaptertest"
 	"nines/adapters/etcdraft"
-	"nines/adapters/internal/efforttest"
 	"nines/chaos"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -22,6 +22,6 @@ func TestConformance(t *testing.T) {
 		t.Fatal(err)
 	}
 	txns := !testing.Short() // Paxos covers the transaction code under the race detector
-	efforttest.Primary(t)
+	testenv.Primary(t)
 	adaptertest.Run(t, adaptertest.System{Open: o, Nodes: 3, Txns: txns, Clock: chaos.CanSkew | chaos.CanDrift, Queues: true})
 }

@@ -4,10 +4,10 @@ import (
 	"testing"
 
 	"nines/adapters/adaptertest"
-	"nines/adapters/internal/efforttest"
+	"nines/internal/test/testenv"
 )
 
 func TestLinkFaults(t *testing.T) {
-	efforttest.Primary(t)
+	testenv.Primary(t)
 	adaptertest.LinkFaults(t, adaptertest.System{Open: open(t, nil)})
 }

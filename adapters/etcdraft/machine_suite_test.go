@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"nines/adapters/adaptertest"
-	"nines/adapters/internal/efforttest"
 	"nines/adapters/replica/step"
+	"nines/internal/test/testenv"
 )
 
 // Running the conformance suite on the step machine tests both the machine and its driver.
@@ -13,6 +13,6 @@ func TestDriven(t *testing.T) {
 	if testing.Short() {
 		t.Skip("adds no coverage for the race detector")
 	}
-	efforttest.Variant(t)
+	testenv.Variant(t)
 	adaptertest.Run(t, adaptertest.System{Open: step.Open(newMachine(t, nil)), Nodes: 3, Txns: true})
 }

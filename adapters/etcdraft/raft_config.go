@@ -8,7 +8,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"nines/adapters/replica"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // This file holds the code that node and raftMachine share.
@@ -44,10 +44,10 @@ func (c Config) raftConfig(id uint64, clock tickTimeouts, log *memoryLog, applie
 
 // Departures returns the options in which a node differs from the library's zero Config. It omits those for which
 // the library demands a value.
-func (c Config) Departures(_ replica.Timing, batch replica.Batch) []recordvalues.Departure {
+func (c Config) Departures(_ replica.Timing, batch replica.Batch) []results.Departure {
 	conf := c.raftConfig(raft.None, tickTimeouts{}, nil, 0, batch, nil)
-	all := recordvalues.Departures(*conf, raft.Config{Storage: conf.Storage, Logger: conf.Logger, MaxInflightMsgs: conf.MaxInflightMsgs})
-	return append(all, recordvalues.Departure{Option: "Propose", Value: "batched", Default: "unbatched"})
+	all := results.Departures(*conf, raft.Config{Storage: conf.Storage, Logger: conf.Logger, MaxInflightMsgs: conf.MaxInflightMsgs})
+	return append(all, results.Departure{Option: "Propose", Value: "batched", Default: "unbatched"})
 }
 
 // proposal returns one MsgProp with an entry for each call.

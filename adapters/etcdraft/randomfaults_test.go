@@ -6,7 +6,6 @@ import (
 
 	"nines/adapters/adaptertest"
 	"nines/adapters/etcdraft"
-	"nines/adapters/internal/efforttest"
 	"nines/adapters/replica"
 	"nines/internal/test/testenv"
 )
@@ -30,7 +29,7 @@ func TestRandomFaults(t *testing.T) {
 	for _, nodes := range []int{3, 5} {
 		t.Run(fmt.Sprintf("%d nodes", nodes), func(t *testing.T) {
 			t.Parallel()
-			efforttest.Primary(t)
+			testenv.Primary(t)
 			adaptertest.Storms(t, adaptertest.System{Open: open(t, nil), Nodes: nodes}, storms)
 		})
 	}
@@ -38,7 +37,7 @@ func TestRandomFaults(t *testing.T) {
 
 // Synchronous writes have code of their own in both the goroutines and the step machine.
 func TestConformanceWithSyncWrites(t *testing.T) {
-	efforttest.Variant(t)
+	testenv.Variant(t)
 	syncWrites := func(c *etcdraft.Config) { c.SyncWrites = true }
 	adaptertest.Run(t, adaptertest.System{Open: open(t, syncWrites), Nodes: 3, Queues: true})
 }
@@ -61,7 +60,7 @@ func TestConformanceOfVariants(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			efforttest.Variant(t)
+			testenv.Variant(t)
 			adaptertest.Run(t, adaptertest.System{Open: open(t, tc.change), Nodes: tc.nodes, Stale: tc.stale, Txns: true})
 		})
 	}

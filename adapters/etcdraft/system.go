@@ -5,7 +5,6 @@ import (
 
 	"nines/adapters/system"
 	"nines/internal/base/quorum"
-	"nines/internal/base/setting"
 )
 
 // System declares the system etcdraft.
@@ -37,9 +36,9 @@ func configure(s *system.System, values map[string]string) (err error) {
 	cfg.Reads = Reads(values["reads"])
 	async := true
 	if err := errors.Join(
-		setting.ParseOptional(values, "async", &async, setting.Bool),
-		setting.Parse(values, "prevote", &cfg.PreVote, setting.Bool),
-		setting.Parse(values, "checkquorum", &cfg.CheckQuorum, setting.Bool),
+		system.ParseOptionalSetting(values, "async", &async, system.ParseBool),
+		system.ParseSetting(values, "prevote", &cfg.PreVote, system.ParseBool),
+		system.ParseSetting(values, "checkquorum", &cfg.CheckQuorum, system.ParseBool),
 	); err != nil {
 		return err
 	}

@@ -5,7 +5,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
-	"nines/internal/protocol/connection"
+	"nines/adapters/replica"
 )
 
 // An envelope wraps a Raft message for package link.
@@ -18,11 +18,11 @@ func (l envelope) Appends() bool { return len(l.Entries) > 0 || l.Snapshot != ni
 func (l envelope) Connection() uint8 {
 	switch l.GetType() {
 	case pb.MsgApp:
-		return connection.Entries
+		return replica.EntryConnection
 	case pb.MsgSnap:
-		return connection.Snapshots
+		return replica.SnapshotConnection
 	}
-	return connection.Default
+	return replica.DefaultConnection
 }
 
 // wireSize returns proto.Size(m). It adds up common messages directly, because reflecting over every

@@ -34,7 +34,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"nines/adapters/replica"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // Reads selects how a node serves reads.
@@ -132,16 +132,16 @@ func (c Config) raftConfig(env replica.Env) *raft.Config {
 }
 
 // Departures returns the options in which a node differs from the defaults of the library and its network transport.
-func (c Config) Departures(timing replica.Timing, batch replica.Batch) []recordvalues.Departure {
+func (c Config) Departures(timing replica.Timing, batch replica.Batch) []results.Departure {
 	conf := c.raftConfig(replica.Env{Timing: timing, Batch: batch, Log: slog.New(slog.DiscardHandler)})
 	conf.LocalID, conf.Logger = "", nil
-	ofTransport := recordvalues.Departures(
+	ofTransport := results.Departures(
 		raft.NetworkTransportConfig{MaxRPCsInFlight: c.Pipeline},
 		raft.NetworkTransportConfig{MaxRPCsInFlight: raft.DefaultMaxRPCsInFlight},
 	)
-	all := append(recordvalues.Departures(*conf, *raft.DefaultConfig()), ofTransport...)
+	all := append(results.Departures(*conf, *raft.DefaultConfig()), ofTransport...)
 	if c.Reads == ReadVerify { // see verifyLimiter
-		all = append(all, recordvalues.Departure{Option: "VerifyLeader", Value: "rate-limited", Default: "unlimited"})
+		all = append(all, results.Departure{Option: "VerifyLeader", Value: "rate-limited", Default: "unlimited"})
 	}
 	return all
 }

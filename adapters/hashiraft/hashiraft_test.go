@@ -7,7 +7,7 @@ import (
 
 	"nines/adapters/adaptertest"
 	"nines/adapters/hashiraft"
-	"nines/adapters/internal/efforttest"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -39,7 +39,7 @@ func TestConformance(t *testing.T) {
 				t.Fatal(err)
 			}
 			txns := !testing.Short() // Paxos covers the transaction code under the race detector
-			efforttest.Mark(t, test.name == "default")
+			testenv.MarkEffort(t, test.name == "default")
 			adaptertest.Run(t, adaptertest.System{Open: o, Nodes: test.nodes, Stale: test.cfg.Reads == hashiraft.ReadLocal, Txns: txns})
 		})
 	}

@@ -5,7 +5,7 @@ import (
 
 	"nines/adapters/adaptertest"
 	"nines/adapters/hashiraft"
-	"nines/adapters/internal/efforttest"
+	"nines/internal/test/testenv"
 )
 
 func TestLinkFaults(t *testing.T) {
@@ -13,6 +13,6 @@ func TestLinkFaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	efforttest.Primary(t)
+	testenv.Primary(t)
 	adaptertest.LinkFaults(t, adaptertest.System{Open: open})
 }

@@ -6,7 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"nines/adapters/internal/rpcrule"
 	"nines/adapters/replica"
 )
 
@@ -27,10 +26,10 @@ func (t *transport) remind() {
 			overdue, next := t.overdue(time.Now())
 			for _, c := range overdue {
 				m, size := &reminder{id: c.id, connection: c.Connection()}, c.size(t.id)
-				if rpcrule.FitsPacket(size) {
+				if replica.FitsPacket(size) {
 					m.request = c.request
 				}
-				t.port.Send(c.node, m, rpcrule.ReminderSize(size))
+				t.port.Send(c.node, m, replica.ReminderSize(size))
 			}
 			timer.Reset(next)
 		}
@@ -79,7 +78,7 @@ func (t *transport) handleReminder(from string, r *reminder) {
 		again.resent = true
 		t.receive(from, &again)
 	default:
-		t.port.Send(from, &missing{r.id}, rpcrule.ControlSize)
+		t.port.Send(from, &missing{r.id}, replica.ControlSize)
 	}
 }
 

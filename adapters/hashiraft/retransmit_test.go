@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"nines/adapters/internal/rpcrule"
+	"nines/adapters/replica"
 )
 
 // pair is two transports whose messages a test can drop or delay. n2 simulates a library with a
@@ -129,7 +129,7 @@ func TestLostMessagesAreRepeated(t *testing.T) {
 // A lost request costs one heartbeat interval, as in the other protocols, and a large one another round trip.
 // Neither counts as a slow response, which would delay the next repair.
 func TestCostOfALostRequest(t *testing.T) {
-	for size, roundTrips := range map[int]time.Duration{100: 1, rpcrule.PacketSize: 2} {
+	for size, roundTrips := range map[int]time.Duration{100: 1, replica.PacketSize: 2} {
 		synctest.Test(t, func(t *testing.T) {
 			p := newPair(t)
 			p.lose = func(payload any) bool {

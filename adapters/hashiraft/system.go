@@ -11,7 +11,6 @@ import (
 	"nines/chaos"
 	"nines/internal/base/quantity"
 	"nines/internal/base/quorum"
-	"nines/internal/base/setting"
 )
 
 // System declares the system hashiraft.
@@ -39,9 +38,9 @@ func configure(s *system.System, values map[string]string) (err error) {
 	cfg := DefaultConfig()
 	cfg.Reads = Reads(values["reads"])
 	if err := errors.Join(
-		setting.Parse(values, "prevote", &cfg.PreVote, setting.Bool),
-		setting.ParseOptional(values, "leader-lease", &cfg.LeaderLease, parseLease),
-		setting.ParseOptional(values, "pipeline", &cfg.Pipeline, parsePipeline),
+		system.ParseSetting(values, "prevote", &cfg.PreVote, system.ParseBool),
+		system.ParseOptionalSetting(values, "leader-lease", &cfg.LeaderLease, parseLease),
+		system.ParseOptionalSetting(values, "pipeline", &cfg.Pipeline, parsePipeline),
 	); err != nil {
 		return err
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"nines/adapters/internal/rpcrule"
 	"nines/adapters/replica"
 )
 
@@ -78,7 +77,7 @@ func newTransport(env replica.Env, cfg Config) *transport {
 		id:               env.ID,
 		member:           serverID(replica.Member{Node: env.ID, Life: env.Life}),
 		port:             env.Link,
-		timeout:          cmp.Or(cfg.RPCTimeout, rpcrule.Timeout(env.Timing.Election)),
+		timeout:          cmp.Or(cfg.RPCTimeout, replica.RPCTimeout(env.Timing.Election)),
 		minReminderDelay: env.Timing.Heartbeat,
 		pipeline:         cfg.Pipeline,
 		requests:         make(chan raft.RPC, maxRequests),
@@ -308,7 +307,7 @@ func (t *transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, arg
 		return fmt.Errorf("read the snapshot for %s: %w", to, err)
 	}
 	c := *args
-	timeout := rpcrule.Extended(t.timeout, len(state))
+	timeout := replica.ExtendedTimeout(t.timeout, len(state))
 	body, err := t.roundTrip(to, &request{to: id, call: &c, state: state}, 0, timeout)
 	return copyResponse(resp, body, err)
 }

@@ -18,8 +18,8 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/shard"
+	"nines/results"
 )
 
 // A World is the configuration that all systems of a scenario share.
@@ -35,7 +35,7 @@ type World struct {
 	// CPULimit is the quota of every node in CPUs, as for [chaos.Throttler], or 0 for none.
 	CPULimit float64
 	// CPUCosts, unless they are free, model the CPU time of in-process nodes. They need virtual time.
-	CPUCosts recordvalues.CPUCosts
+	CPUCosts results.CPUCosts
 	// Shards is the map of an in-process system whose shards are groups of nodes, and otherwise nil.
 	Shards *shard.Map
 	// Queued runs in-process nodes on a single event loop in virtual time, instead of on goroutines.

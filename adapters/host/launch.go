@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"nines/internal/base/environ"
-	"nines/internal/base/shellword"
+	"nines/internal/base/humanize"
 )
 
 // Launch implements [Shell.Start] for a node on this machine whose directory is dir. cmd is the command
@@ -88,7 +88,7 @@ func Await(ctx context.Context, r Running) error {
 
 // QuoteArgs formats a command line, with quotes around the words that need them.
 func QuoteArgs(argv []string) string {
-	return shellword.Join(argv...)
+	return humanize.ShellWords(argv...)
 }
 
 // launchConnected starts a process that has a Connect function.

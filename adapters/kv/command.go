@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/base/padding"
 )
 
 // A Command is a log entry that writes one key or runs a transaction.
@@ -55,7 +54,7 @@ func (c *Command) AppendTo(b []byte) []byte {
 	if c.Kind == bench.Transact {
 		return AppendMicros(b, c.Txn.Micros, c.Size)
 	}
-	return padding.Append(b, c.Arg, int(c.Size)-bench.MinValueSize)
+	return bench.AppendPadding(b, c.Arg, int(c.Size)-bench.MinValueSize)
 }
 
 // Decode is the inverse of [Command.AppendTo]. b must hold exactly one command. The content of the

@@ -7,7 +7,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/binread"
-	"nines/internal/base/padding"
 )
 
 // The parts of a transaction are encoded as a count (4 bytes) followed by the elements, in little-endian
@@ -73,7 +72,7 @@ func AppendMicros(b []byte, micros []bench.Micro, size uint32) []byte {
 		b = binary.LittleEndian.AppendUint64(b, m.Expect)
 		b = binary.LittleEndian.AppendUint64(b, m.Arg)
 		if writesValue(m) {
-			b = padding.Append(b, m.Arg, int(size)-bench.MinValueSize)
+			b = bench.AppendPadding(b, m.Arg, int(size)-bench.MinValueSize)
 		}
 	}
 	return b

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/base/padding"
 )
 
 // An Effect holds the results and the write set of a transaction.
@@ -113,7 +112,7 @@ func perform(m *bench.Micro, old []byte, size uint32) (found bench.Found, next [
 // value returns id padded to size bytes.
 func value(id uint64, size uint32) []byte {
 	v := binary.LittleEndian.AppendUint64(make([]byte, 0, size), id)
-	return padding.Append(v, id, int(size)-len(v))
+	return bench.AppendPadding(v, id, int(size)-len(v))
 }
 
 // elements decodes a list.

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/base/padding"
 )
 
 // write and cas are commands of session s with 16-byte values.
@@ -161,7 +160,7 @@ func TestDigest(t *testing.T) {
 
 func TestEntriesAndValuesHaveRandomPadding(t *testing.T) {
 	c := write(1, 1, 1, 17)
-	want := padding.Append(nil, c.Arg, int(c.Size)-bench.MinValueSize)
+	want := bench.AppendPadding(nil, c.Arg, int(c.Size)-bench.MinValueSize)
 	micros := AppendMicros(nil, []bench.Micro{{Kind: bench.Write, Arg: c.Arg}}, c.Size)
 	for _, b := range [][]byte{c.AppendTo(nil), micros, value(c.Arg, c.Size)} {
 		if !bytes.HasSuffix(b, want) {

@@ -15,7 +15,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 // Config configures a null system. The zero value responds immediately.
@@ -95,7 +95,7 @@ func (c Config) Validate() error {
 			bad("stalls[%d]: for %v: want more than 0", i, s.For)
 		}
 		if names := c.names(); s.Node != "" && !slices.Contains(names, s.Node) {
-			bad("stalls[%d]: %w", i, bench.UnknownName("node", s.Node, names))
+			bad("stalls[%d]: %w", i, suggest.Unknown("node", s.Node, names))
 		}
 	}
 	for _, share := range []struct {

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/bench"
 	"nines/internal/base/quantity"
+	"nines/internal/base/suggest"
 )
 
 // A Dist is a distribution of service times. Its text form is one of
@@ -121,7 +121,7 @@ func parseDist(text string) (d Dist, err error) {
 	case "constant":
 		d.shape = constant
 	default:
-		return d, bench.UnknownName("distribution", name, []string{"constant", "exponential", "uniform"})
+		return d, suggest.Unknown("distribution", name, []string{"constant", "exponential", "uniform"})
 	}
 	if len(args) != want {
 		return d, fmt.Errorf("%s takes %s, not %d", strings.TrimSpace(name), [...]string{1: "one duration", 2: "two durations"}[want], len(args))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 // Cluster is a running null system. All nodes share one store.
@@ -67,7 +68,7 @@ func (c *Cluster) Close() error {
 // Dial opens a session.
 func (c *Cluster) Dial(_ context.Context, node string, session uint64) (bench.Client, error) {
 	if !slices.Contains(c.nodes, node) {
-		return nil, fmt.Errorf("null: dial: %w", bench.UnknownName("node", node, c.nodes))
+		return nil, fmt.Errorf("null: dial: %w", suggest.Unknown("node", node, c.nodes))
 	}
 	if c.cfg.immediate() {
 		return &c.store, nil

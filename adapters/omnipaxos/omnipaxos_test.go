@@ -6,11 +6,11 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/adaptertest"
-	"nines/adapters/internal/efforttest"
 	"nines/adapters/omnipaxos"
 	"nines/adapters/replica"
 	"nines/chaos"
 	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -42,7 +42,7 @@ func TestConformance(t *testing.T) {
 				t.Skip("adds no coverage for the race detector")
 			}
 			t.Parallel()
-			efforttest.Mark(t, tc.name == "three")
+			testenv.MarkEffort(t, tc.name == "three")
 			adaptertest.Run(t, adaptertest.System{
 				Open: open(t, tc.cfg), Nodes: tc.nodes, Txns: true, Queues: tc.name == "three", Stale: tc.cfg.Reads == omnipaxos.ReadLocal,
 				Clock: chaos.CanSkew | chaos.CanDrift, // no guarantee depends on clocks
@@ -52,7 +52,7 @@ func TestConformance(t *testing.T) {
 }
 
 func TestLinkFaults(t *testing.T) {
-	efforttest.Variant(t)
+	testenv.Variant(t)
 	adaptertest.LinkFaults(t, adaptertest.System{Open: open(t, omnipaxos.DefaultConfig())})
 }
 

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"nines/adapters/adaptertest"
-	"nines/adapters/internal/efforttest"
 	"nines/adapters/paxos"
+	"nines/internal/test/testenv"
 )
 
 func TestLinkFaults(t *testing.T) {
@@ -15,7 +15,7 @@ func TestLinkFaults(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			efforttest.Variant(t)
+			testenv.Variant(t)
 			adaptertest.LinkFaults(t, adaptertest.System{Open: open, Leaderless: cfg.Classic})
 		})
 	}

@@ -1,8 +1,8 @@
 package paxos
 
 import (
+	"nines/adapters/replica"
 	"nines/adapters/replica/step"
-	"nines/internal/protocol/connection"
 )
 
 // Protocol messages. A message is immutable once sent.
@@ -87,9 +87,9 @@ func (m *learn) Appends() bool   { return len(m.Values) > 0 }
 func (m *install) Appends() bool { return true }
 
 // Connection chooses the TCP connection; see package link.
-func (*accept) Connection() uint8  { return connection.Entries }
-func (*learn) Connection() uint8   { return connection.Entries }
-func (*install) Connection() uint8 { return connection.Snapshots }
+func (*accept) Connection() uint8  { return replica.EntryConnection }
+func (*learn) Connection() uint8   { return replica.EntryConnection }
+func (*install) Connection() uint8 { return replica.SnapshotConnection }
 
 // slotValue is a value and its slot number.
 type slotValue struct {

@@ -6,9 +6,9 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/adaptertest"
-	"nines/adapters/internal/efforttest"
 	"nines/adapters/paxos"
 	"nines/chaos"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -36,7 +36,7 @@ func TestConformance(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			efforttest.Mark(t, tc.name == "three")
+			testenv.MarkEffort(t, tc.name == "three")
 			adaptertest.Run(t, adaptertest.System{Open: o, Nodes: tc.nodes, Txns: true, Leaderless: tc.cfg.Classic, Clock: clockOf(tc.cfg), Queues: tc.name == "three" || tc.cfg.Classic})
 		})
 	}

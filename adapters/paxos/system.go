@@ -8,7 +8,6 @@ import (
 
 	"nines/adapters/system"
 	"nines/chaos"
-	"nines/internal/base/setting"
 )
 
 // System declares the system paxos.
@@ -45,7 +44,7 @@ func ClassicSystem() system.System {
 
 func (c Config) configure(s *system.System, values map[string]string) (err error) {
 	c.Reads = Reads(values["reads"])
-	quorumsErr := setting.Parse(values, "quorums", &c.Quorums, parseQuorums)
+	quorumsErr := system.ParseSetting(values, "quorums", &c.Quorums, parseQuorums)
 	if q := c.Quorums; q != (Quorums{}) {
 		const source = "Howard, Malkhi, Spiegelman 2016, Flexible Paxos: P1 = %d to elect, P2 = %d to serve; n − P2 while the leader stays up"
 		s.Quorum = system.Quorum{Elect: q.Phase1, Serve: q.Phase2, Source: fmt.Sprintf(source, q.Phase1, q.Phase2)}

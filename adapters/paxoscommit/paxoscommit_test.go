@@ -7,10 +7,10 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/adaptertest"
-	"nines/adapters/internal/efforttest"
 	"nines/adapters/paxoscommit"
 	"nines/chaos"
 	"nines/internal/test/golden"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -25,7 +25,7 @@ func TestSystem(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			efforttest.Mark(t, c.f == 1)
+			testenv.MarkEffort(t, c.f == 1)
 			adaptertest.Run(t, adaptertest.System{Open: open, Nodes: c.nodes, Partitioned: true, Txns: true, Clock: chaos.CanSkew | chaos.CanDrift, Queues: true})
 		})
 	}

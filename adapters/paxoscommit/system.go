@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"nines/adapters/system"
-	"nines/internal/base/setting"
 	"nines/results"
 )
 
@@ -28,7 +27,7 @@ func System() system.System {
 
 func configure(s *system.System, values map[string]string) (err error) {
 	cfg := DefaultConfig()
-	if err := setting.Parse(values, "f", &cfg.F, setting.Count); err != nil {
+	if err := system.ParseSetting(values, "f", &cfg.F, system.ParseCount); err != nil {
 		return err
 	}
 	s.CheckNodes = cfg.Validate

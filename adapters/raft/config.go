@@ -1,13 +1,13 @@
 package raft
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
 	"nines/bench"
-	"nines/internal/protocol/raftcore"
 )
 
 // Reads selects how a node serves reads.
@@ -30,6 +30,8 @@ type Config struct {
 	// CheckQuorum makes nodes that hear from a leader ignore candidates (4.2.3), and makes a leader step
 	// down if it has not heard from a majority for an election timeout (6.2).
 	CheckQuorum bool
+	// Lease applies only to a [Log]; see [Log.Leased].
+	Lease bool
 	// Election is the range of election timeouts. The zero value selects the range that all systems
 	// share, which by default is one to two times the election timeout.
 	Election Range
@@ -56,25 +58,34 @@ func (c Config) Validate() error {
 	return nil
 }
 
-func (c Config) core() raftcore.Config {
-	return raftcore.Config{
-		LocalReads: c.Reads == ReadLocal, PreVote: c.PreVote, CheckQuorum: c.CheckQuorum,
-		MinElection: c.Election.Least, MaxElection: c.Election.Most,
+// timeouts returns the bounds of the election timeout in ticks. The lower bound must exceed the
+// heartbeat interval, or followers would depose every leader.
+func (c Config) timeouts(env step.Config) (least, most uint64, err error) {
+	if c.Election == (Range{}) {
+		least = uint64(env.ElectionTicks)
+		return least, cmp.Or(uint64(env.ElectionMaxTicks), 2*least), nil
 	}
+	least = uint64(c.Election.Least / env.Tick)
+	if beat := uint64(env.HeartbeatTicks); least <= beat {
+		const format = "election: %v..%v: want more than the heartbeat interval of %v"
+		return 0, 0, fmt.Errorf(format, c.Election.Least, c.Election.Most, time.Duration(beat)*env.Tick)
+	}
+	return least, uint64(c.Election.Most / env.Tick), nil
 }
 
 // PointElected is the protocol point that a new leader reaches before its first heartbeat.
-const PointElected = raftcore.PointElected
+const PointElected = "elected"
 
 // Points returns the protocol points at which faults can be injected.
 func Points() []string { return []string{PointElected} }
 
-// New returns a constructor for the machines of a cluster.
-func New(cfg Config) step.New { return raftcore.New(cfg.core()) }
+// New returns a constructor for the nodes of a replicated key-value store.
+func New(cfg Config) step.New {
+	return func(env step.Config) (step.Machine, error) { return newNode(cfg, env) }
+}
 
-// CommitsOldTerms returns machines with a deliberate bug, to calibrate the checkers: a leader commits
-// entries of earlier terms as soon as a majority has them.
-func CommitsOldTerms(cfg Config) step.New { return raftcore.CommitsOldTerms(cfg.core()) }
+// TransferRequest is the argument of [step.Transfers].
+func TransferRequest(to int) any { return &transferLeader{to} }
 
 // tick is the resolution of a machine's clock.
 const tick = 10 * time.Microsecond
@@ -85,5 +96,5 @@ func Open(cfg Config) (replica.Open, error) {
 		return nil, fmt.Errorf("raft: %w", err)
 	}
 	local := func(c *replica.Call) bool { return cfg.Reads == ReadLocal && c.Op.Kind == bench.Read }
-	return step.Open(New(cfg), step.Serves(local), step.Transfers(raftcore.TransferRequest), step.Tick(tick)), nil
+	return step.Open(New(cfg), step.Serves(local), step.Transfers(TransferRequest), step.Tick(tick)), nil
 }

@@ -20,7 +20,9 @@
 // Votes and entries are durable before they are reported to another node. The leader counts its own copy
 // of an entry only once it is durable.
 //
-// The code is in internal/protocol/raftcore, which also replicates the shards of 2pc-raft.
+// [New] replicates the key-value store, and a [Log] replicates any other state machine, such as a shard of 2pc-raft.
+// The roles of the paper are in election.go, leader.go and follower.go, and the persistent state is in log.go.
+// A variant with a deliberate bug, which the checkers must find, is in broken.go.
 //
 // This package is an implementation detail of nines.
 package raft

@@ -6,10 +6,10 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/adaptertest"
-	"nines/adapters/internal/efforttest"
 	"nines/adapters/raft"
 	"nines/adapters/replica"
 	"nines/chaos"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -41,7 +41,7 @@ func TestConformance(t *testing.T) {
 			if testing.Short() && tc.name != "three" {
 				t.Skip("adds no coverage for the race detector")
 			}
-			efforttest.Mark(t, tc.name == "three")
+			testenv.MarkEffort(t, tc.name == "three")
 			adaptertest.Run(t, adaptertest.System{
 				Open: open(t, tc.cfg), Nodes: tc.nodes, Txns: true, Queues: tc.name == "three", Stale: tc.cfg.Reads == raft.ReadLocal, Clock: chaos.CanSkew | chaos.CanDrift,
 			})
@@ -50,6 +50,6 @@ func TestConformance(t *testing.T) {
 }
 
 func TestLinkFaults(t *testing.T) {
-	efforttest.Variant(t)
+	testenv.Variant(t)
 	adaptertest.LinkFaults(t, adaptertest.System{Open: open(t, raft.DefaultConfig())})
 }

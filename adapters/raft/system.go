@@ -9,7 +9,6 @@ import (
 	"nines/chaos"
 	"nines/internal/base/quantity"
 	"nines/internal/base/quorum"
-	"nines/internal/base/setting"
 )
 
 // System declares the system raft.
@@ -37,9 +36,9 @@ func configure(s *system.System, values map[string]string) (err error) {
 	cfg := DefaultConfig()
 	cfg.Reads = Reads(values["reads"])
 	if err := errors.Join(
-		setting.Parse(values, "prevote", &cfg.PreVote, setting.Bool),
-		setting.Parse(values, "checkquorum", &cfg.CheckQuorum, setting.Bool),
-		setting.Parse(values, "election", &cfg.Election, parseTimeouts),
+		system.ParseSetting(values, "prevote", &cfg.PreVote, system.ParseBool),
+		system.ParseSetting(values, "checkquorum", &cfg.CheckQuorum, system.ParseBool),
+		system.ParseSetting(values, "election", &cfg.Election, parseTimeouts),
 	); err != nil {
 		return err
 	}

@@ -7,8 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"nines/adapters/internal/rpcrule"
 )
 
 var (
@@ -106,7 +104,7 @@ func (c *rpcClient) roundTrip(ctx context.Context, to string, body any, size int
 
 // timeout returns the time limit of an RPC that transfers so many bytes.
 func (c *rpcClient) timeout(bytes int) time.Duration {
-	return rpcrule.Extended(rpcrule.Timeout(c.node.env.Timing.Election), bytes)
+	return ExtendedTimeout(RPCTimeout(c.node.env.Timing.Election), bytes)
 }
 
 // register gives the call its request, and returns a copy.
@@ -149,7 +147,7 @@ func (c *rpcClient) remind(to string, call *rpcCall, lostResponses int) {
 	c.mu.Lock()
 	reminder := rpcReminder{call.request, lostResponses}
 	c.mu.Unlock()
-	c.node.Send(to, reminder, rpcrule.ReminderSize(reminder.size))
+	c.node.Send(to, reminder, ReminderSize(reminder.size))
 }
 
 func (c *rpcClient) onResponse(from string, r rpcResponse) {

@@ -2,8 +2,6 @@ package replica
 
 import (
 	"time"
-
-	"nines/adapters/internal/rpcrule"
 )
 
 // An incarnation is one run of a node, from a start to a stop. It is compared by its address, so no two are ever equal.
@@ -44,7 +42,7 @@ type rpcReminder struct {
 // RedundantOverTCP makes a link drop the reminder while TCP is still retransmitting the request or its response.
 func (rpcReminder) RedundantOverTCP() {}
 
-func (r rpcReminder) carriesRequest() bool { return rpcrule.FitsPacket(r.size) }
+func (r rpcReminder) carriesRequest() bool { return FitsPacket(r.size) }
 
 // Appends is false for a reminder without its request.
 func (r rpcReminder) Appends() bool { return r.carriesRequest() && appends(r.body) }
@@ -76,7 +74,7 @@ func (r rpcResponse) Appends() bool { return appends(r.body) }
 
 // control returns a response without a body.
 func (h rpcHeader) control(outcome rpcOutcome, copies int) rpcResponse {
-	return rpcResponse{rpcHeader: h, outcome: outcome, size: rpcrule.ControlSize, copies: copies}
+	return rpcResponse{rpcHeader: h, outcome: outcome, size: ControlSize, copies: copies}
 }
 
 // The optional methods of a message, which package link looks for.

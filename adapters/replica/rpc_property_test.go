@@ -10,7 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/adapters/internal/rpcrule"
 	"nines/adapters/link"
 	"nines/bench"
 	"nines/chaos"
@@ -49,7 +48,7 @@ func requestUnderFaults(t *testing.T, seed uint64, timing Timing) {
 	for i := range callers {
 		own := rand.New(rand.NewPCG(seed, uint64(i+1)))
 		size := func() int {
-			return []int{10, rpcrule.PacketSize, 20 * rpcrule.PacketSize, rpcrule.BytesPerTimeout}[own.IntN(4)]
+			return []int{10, PacketSize, 20 * PacketSize, BytesPerTimeout}[own.IntN(4)]
 		}
 		from, to := direction(i)
 		running.Go(func() {
@@ -121,7 +120,7 @@ func randomFault(random *rand.Rand, heartbeat time.Duration) chaos.LinkFault {
 		{Duplicate: 0.5},
 		{Reorder: 0.5, Late: 20 * heartbeat},
 		{Delay: 2 * heartbeat, Jitter: heartbeat},
-		{Rate: int64(10 * rpcrule.PacketSize * time.Second / heartbeat)},
+		{Rate: int64(10 * PacketSize * time.Second / heartbeat)},
 		{Clog: true},
 		{Reset: true},
 		{Appends: true},

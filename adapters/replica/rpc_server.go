@@ -3,8 +3,6 @@ package replica
 import (
 	"context"
 	"sync"
-
-	"nines/adapters/internal/rpcrule"
 )
 
 // HandleRequests sets the handler for the requests of [Node.Request]. Until then, they count as lost. The handler returns
@@ -65,7 +63,7 @@ func (s *rpcServer) replyTo(from string, r rpcReminder) *rpcResponse {
 		return new(r.control(rpcRequestMissing, r.copies))
 	case response.copies == 0:
 		return nil
-	case !rpcrule.FitsPacket(response.size) && r.lostResponses < response.copies: // the last copy may still be on its way
+	case !FitsPacket(response.size) && r.lostResponses < response.copies: // the last copy may still be on its way
 		return new(r.control(rpcResponseSent, response.copies))
 	default:
 		response.copies++
@@ -120,7 +118,7 @@ func (s *rpcServer) send(to string, r *rpcResponse) {
 	if r == nil {
 		return
 	}
-	if r.size >= rpcrule.BytesPerTimeout { // over TCP, the caller would see the first bytes arrive
+	if r.size >= BytesPerTimeout { // over TCP, the caller would see the first bytes arrive
 		notice := r.control(rpcResponseFollows, 0)
 		notice.announced = r.size
 		s.node.Send(to, notice, notice.size)

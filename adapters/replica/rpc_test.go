@@ -9,7 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/adapters/internal/rpcrule"
 	"nines/adapters/link"
 	"nines/bench"
 	"nines/chaos"
@@ -153,8 +152,8 @@ func TestLossIsRepairedAfterAHeartbeatInterval(t *testing.T) {
 	}{
 		"request":        {"a", "b", small, small, 1, 3 * small},
 		"response":       {"b", "a", small, small, 1, 4 * small},
-		"large request":  {"a", "b", large, small, 2, 2*large + 2*rpcrule.ControlSize + small},
-		"large response": {"b", "a", small, large, 2, 2*large + rpcrule.ControlSize + 3*small},
+		"large request":  {"a", "b", large, small, 2, 2*large + 2*ControlSize + small},
+		"large response": {"b", "a", small, large, 2, 2*large + ControlSize + 3*small},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inPair(t, oneWay, func(t *testing.T, p *pair) {

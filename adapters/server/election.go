@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"nines/adapters/host"
-	"nines/internal/existing/clientfuncs"
 	"nines/internal/load/election"
 )
 
@@ -18,7 +17,7 @@ func (c *Hosted) NewCandidate(set election.Settings) (election.Candidate, error)
 	return newCandidate(c.funcs, &c.world, set)
 }
 
-func newCandidate(funcs clientfuncs.Funcs, w *host.World, set election.Settings) (election.Candidate, error) {
+func newCandidate(funcs ClientFuncs, w *host.World, set election.Settings) (election.Candidate, error) {
 	if funcs.NewCandidate == nil {
 		return nil, errors.ErrUnsupported
 	}

@@ -6,20 +6,19 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server"
-	"nines/internal/existing/clientfuncs"
 	"nines/internal/load/election"
 )
 
 func TestWrapperPassesOnNewCandidate(t *testing.T) {
 	reached := errors.New("the wrapped client was called")
-	for want, funcs := range map[error]clientfuncs.Funcs{
+	for want, funcs := range map[error]server.ClientFuncs{
 		errors.ErrUnsupported: {},
 		reached:               {NewCandidate: func([]host.Place, string, election.Settings) (election.Candidate, error) { return nil, reached }},
 	} {
 		k := newFakeHosted()
 		wrapper := struct {
 			*fakeHosted
-			clientfuncs.Funcs
+			server.ClientFuncs
 		}{k, funcs}
 		c, err := server.Host(wrapper)(host.World{Nodes: []string{"n1", "n2"}, Site: k, Events: new(eventLog).add})
 		if err != nil {

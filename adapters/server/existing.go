@@ -12,12 +12,11 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/sleep"
-	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/refusal"
 	"nines/internal/load/readback"
+	"nines/results"
 )
 
 // A Cleaner is a [Server] that can delete all keys with a given prefix, and no others.
@@ -33,7 +32,7 @@ type Running struct {
 	refresher
 	denialReporter
 	server  Server
-	funcs   clientfuncs.Funcs // of the server
+	funcs   ClientFuncs // of the server
 	world   host.World
 	nodes   map[string]*poller
 	cancel  context.CancelFunc
@@ -55,7 +54,7 @@ func Join(s Server, every time.Duration) func(host.World) (bench.Cluster, error)
 		if w.Events == nil {
 			w.Events = func(time.Time, bench.Event) {}
 		}
-		c := &Running{server: s, funcs: clientfuncs.Of(s), world: w, nodes: make(map[string]*poller)}
+		c := &Running{server: s, funcs: FuncsOf(s), world: w, nodes: make(map[string]*poller)}
 		if err := attach(c.funcs, &c.world); err != nil {
 			return nil, errors.Join(err, s.Close())
 		}
@@ -92,7 +91,7 @@ func (*Running) Caps() chaos.Caps { return chaos.CanRun }
 // Excuse implements [chaos.Excuser].
 func (*Running) Excuse(lacks chaos.Caps) error {
 	if lacks&chaos.CanMember != 0 {
-		return recordvalues.ErrExistingCluster
+		return results.ErrExistingCluster
 	}
 	return nil
 }

@@ -10,8 +10,6 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/existing/clientfuncs"
-	"nines/internal/load/sitefault"
 )
 
 // An orchestrator is a site that keeps its nodes running by itself. A node that is crashed or stopped
@@ -25,7 +23,7 @@ type orchestrator interface {
 type Hosted struct {
 	siteFaults
 	server       Server
-	funcs        clientfuncs.Funcs // of the server
+	funcs        ClientFuncs // of the server
 	orchestrator orchestrator
 	world        host.World
 	front        bench.Dialer // nil if each session uses one node
@@ -49,7 +47,7 @@ func Host(s Server) func(host.World) (bench.Cluster, error) {
 		if w.Events == nil {
 			w.Events = func(time.Time, bench.Event) {}
 		}
-		c := &Hosted{siteFaults: siteFaults{k, s}, server: s, funcs: clientfuncs.Of(s), orchestrator: k, world: w, nodes: make(map[string]*poller)}
+		c := &Hosted{siteFaults: siteFaults{k, s}, server: s, funcs: FuncsOf(s), orchestrator: k, world: w, nodes: make(map[string]*poller)}
 		var ctx context.Context
 		ctx, c.cancel = context.WithCancel(context.Background())
 		for _, p := range w.Site.Places() {
@@ -99,7 +97,7 @@ func waitUntilUp(ctx context.Context, c bench.Inspector, name string) error {
 
 // Caps implements [chaos.Declarer].
 func (c *Hosted) Caps() chaos.Caps {
-	return OfHosted | c.optionalCaps(len(c.nodes)) | sitefault.Of(c.orchestrator)
+	return OfHosted | c.optionalCaps(len(c.nodes)) | chaos.SiteCaps(c.orchestrator)
 }
 
 // FaultSite is like [Cluster.FaultSite]. [Visited] has no such method, because a fault must not reach a

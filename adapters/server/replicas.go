@@ -7,7 +7,6 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/existing/clientfuncs"
 )
 
 func placeOf(w *host.World, node string) (host.Place, error) {
@@ -19,7 +18,7 @@ func placeOf(w *host.World, node string) (host.Place, error) {
 	return host.Place{}, fmt.Errorf("unknown node %q; the nodes are %v", node, w.Nodes)
 }
 
-func scanReplica(ctx context.Context, f clientfuncs.Funcs, w *host.World, node string, visit func(string, []byte)) error {
+func scanReplica(ctx context.Context, f ClientFuncs, w *host.World, node string, visit func(string, []byte)) error {
 	if f.ScanReplica == nil {
 		return errors.ErrUnsupported
 	}
@@ -31,7 +30,7 @@ func scanReplica(ctx context.Context, f clientfuncs.Funcs, w *host.World, node s
 	return f.ScanReplica(ctx, at, w.Keys, visit)
 }
 
-func dialLeader(ctx context.Context, s Server, f clientfuncs.Funcs, w *host.World, node string, session uint64) (bench.Client, error) {
+func dialLeader(ctx context.Context, s Server, f ClientFuncs, w *host.World, node string, session uint64) (bench.Client, error) {
 	at, err := placeOf(w, node)
 	if err != nil {
 		return nil, err

@@ -21,8 +21,6 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/existing/clientfuncs"
-	"nines/internal/load/sitefault"
 )
 
 // A Server adapts a product, such as etcd, for measurement.
@@ -89,8 +87,8 @@ const OfMachines = chaos.CanHostDown | chaos.CanClientLink | chaos.CanCrashProce
 type Cluster struct {
 	chaos.Linker
 	server   Server
-	funcs    clientfuncs.Funcs // of the server
-	upgrade  *Upgrade          // nil if there is none
+	funcs    ClientFuncs // of the server
+	upgrade  *Upgrade    // nil if there is none
 	site     host.Shell
 	signal   signaller
 	disks    faultyDisks
@@ -154,7 +152,7 @@ func newCluster(s Server, w host.World) (*Cluster, error) {
 	if w.Log == nil {
 		w.Log = func(string) *slog.Logger { return slog.New(slog.DiscardHandler) }
 	}
-	c := &Cluster{server: s, funcs: clientfuncs.Of(s), world: w, nodes: make(map[string]*node)}
+	c := &Cluster{server: s, funcs: FuncsOf(s), world: w, nodes: make(map[string]*node)}
 	var shell, signals, links bool
 	c.site, shell = w.Site.(host.Shell)
 	c.signal, signals = w.Site.(signaller)
@@ -180,7 +178,7 @@ func newCluster(s Server, w host.World) (*Cluster, error) {
 
 // Caps implements [chaos.Declarer].
 func (c *Cluster) Caps() chaos.Caps {
-	caps := Caps | c.machineCaps() | sitefault.Of(c.site)
+	caps := Caps | c.machineCaps() | chaos.SiteCaps(c.site)
 	if c.canReplace() {
 		caps |= chaos.CanMember
 	}

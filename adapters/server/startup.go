@@ -11,10 +11,9 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/internal/existing/clientfuncs"
 )
 
-func attach(f clientfuncs.Funcs, w *host.World) error {
+func attach(f ClientFuncs, w *host.World) error {
 	if f.Attach != nil {
 		return f.Attach(w)
 	}

@@ -8,7 +8,6 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/internal/base/sleep"
-	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/refusal"
 )
 
@@ -64,7 +63,7 @@ func newPoller(s Server, w *host.World, at host.Place, every time.Duration) *pol
 		server: s, place: at, events: w.Events,
 		interval: pollInterval, timeout: Age, maxAge: Age, wake: make(chan struct{}, 1),
 	}
-	if timing := clientfuncs.Of(s).StatusTiming; timing != nil {
+	if timing := FuncsOf(s).StatusTiming; timing != nil {
 		p.interval, p.timeout = timing()
 		p.grace = p.interval + 2*p.timeout // this request and the next may each take a full timeout
 	}

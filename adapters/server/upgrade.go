@@ -12,7 +12,6 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/existing/clientfuncs"
 )
 
 // An Upgrade is a second release of a server: another binary, another configuration, or both. It is an
@@ -53,7 +52,7 @@ func (c *Cluster) prepareReleases() error {
 	w := c.world
 	w.Overrides = c.upgrade.Overrides
 	w.Site = upgradeSite{w.Site, c.site, c.upgrade}
-	if err := attach(clientfuncs.Of(c.upgrade.To), &w); err != nil {
+	if err := attach(FuncsOf(c.upgrade.To), &w); err != nil {
 		return fmt.Errorf("upgrade-to: %w", err)
 	}
 	c.setUpgraded(&w)

@@ -2,10 +2,9 @@ package server
 
 import (
 	"nines/bench"
-	"nines/internal/existing/clientfuncs"
 )
 
-func wireNames(f clientfuncs.Funcs, keys string) *bench.WireNames {
+func wireNames(f ClientFuncs, keys string) *bench.WireNames {
 	if f.WireNames != nil {
 		return f.WireNames(keys)
 	}

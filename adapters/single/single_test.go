@@ -6,8 +6,8 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/adaptertest"
-	"nines/adapters/internal/efforttest"
 	"nines/adapters/single"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -16,6 +16,6 @@ func TestMain(m *testing.M) {
 }
 
 func TestConformance(t *testing.T) {
-	efforttest.Primary(t)
+	testenv.Primary(t)
 	adaptertest.Run(t, adaptertest.Of(t, single.System()))
 }

@@ -7,9 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/setting"
+	"nines/internal/base/suggest"
 	"nines/results"
 )
 
@@ -74,7 +73,7 @@ func (s *System) checkKnown(values map[string]string) error {
 	for _, setting := range s.Settings {
 		names = append(names, setting.Name)
 	}
-	return setting.CheckNames(values, s.Name, names)
+	return CheckSettingNames(values, s.Name, names)
 }
 
 // checkKeptBy compares the fields that a scenario needs before it has read the settings.
@@ -159,7 +158,7 @@ func (s *System) checkFailpoints() error {
 	}
 	for _, name := range s.Failpoints {
 		if !slices.Contains(known, name) {
-			return fmt.Errorf("System.Failpoints: %w", bench.UnknownName("failpoint", name, known))
+			return fmt.Errorf("System.Failpoints: %w", suggest.Unknown("failpoint", name, known))
 		}
 	}
 	return nil

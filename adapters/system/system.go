@@ -10,7 +10,6 @@ import (
 
 	"nines/adapters/replica"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
@@ -142,4 +141,4 @@ type Library struct {
 }
 
 // A Departure is an option that differs from a library's default. It has the string fields Option, Value and Default.
-type Departure = recordvalues.Departure
+type Departure = results.Departure

@@ -6,8 +6,8 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/adaptertest"
-	"nines/adapters/internal/efforttest"
 	"nines/adapters/threepc"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -21,6 +21,6 @@ func TestSystem(t *testing.T) {
 		t.Fatal(err)
 	}
 	// The protocol does not tolerate partitions; see TestPartition.
-	efforttest.Primary(t)
+	testenv.Primary(t)
 	adaptertest.Run(t, adaptertest.System{Open: open, Nodes: 3, Partitioned: true, Txns: true, Synchronous: true, Queues: true})
 }

@@ -6,7 +6,6 @@ import (
 	"nines/adapters/commit"
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
-	"nines/internal/protocol/twophase"
 )
 
 // Presume selects the protocol variant by what is presumed of a transaction that its coordinator does
@@ -40,9 +39,9 @@ func (c Config) Validate(nodes int) error {
 
 // Names of the protocol points (failpoints).
 const (
-	Prepared = twophase.Prepared // a participant's prepare record is durable, but its vote is not yet sent
-	Voted    = twophase.Voted    // the coordinator has all votes, but has not decided
-	Decided  = twophase.Decided  // the coordinator's decision is durable, but not yet announced
+	Prepared = "prepared" // a participant's prepare record is durable, but its vote is not yet sent
+	Voted    = "voted"    // the coordinator has all votes, but has not decided
+	Decided  = "decided"  // the coordinator's decision is durable, but not yet announced
 )
 
 // Points returns the protocol points at which faults can be injected.
@@ -54,7 +53,7 @@ func New(cfg Config) step.New {
 		if err := cfg.Validate(len(sc.Members)); err != nil {
 			return nil, err
 		}
-		return commit.New(sc, twophase.Config{PresumeAbort: cfg.Presume == Abort}.Rules), nil
+		return commit.New(sc, Variant{PresumeAbort: cfg.Presume == Abort}.Rules), nil
 	}
 }
 
@@ -65,12 +64,3 @@ func Open(cfg Config) (replica.Open, error) {
 	}
 	return step.Open(New(cfg), step.Partitioned()), nil
 }
-
-// CommitsOnTimeout returns machines with a deliberate bug, to calibrate the checkers: a participant that
-// has been in doubt for the given number of ticks commits unilaterally.
-func CommitsOnTimeout(machine step.New, ticks int) step.New {
-	return twophase.CommitsOnTimeout(machine, ticks)
-}
-
-// ForgetsDecision returns machines with a deliberate bug: a coordinator does not log its decision.
-func ForgetsDecision(machine step.New) step.New { return twophase.ForgetsDecision(machine) }

@@ -1,7 +1,7 @@
 // Package twopc implements two-phase commit (Gray 1978, "Notes on data base operating systems", section
 // 5.8.3.3; Mohan, Lindsay, Obermarck 1986, "Transaction management in the R* distributed database
 // management system"). The parts shared with the other atomic commit systems are in package commit.
-// The rules are in internal/protocol/twophase, because 2pc-raft uses them too.
+// 2pc-raft and Percolator use its rules too, as a [Variant].
 //
 // # The protocol
 //

@@ -6,9 +6,9 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/adaptertest"
-	"nines/adapters/internal/efforttest"
 	"nines/adapters/twopc"
 	"nines/chaos"
+	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -26,7 +26,7 @@ func TestSystem(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			efforttest.Mark(t, p == twopc.Abort)
+			testenv.MarkEffort(t, p == twopc.Abort)
 			adaptertest.Run(t, adaptertest.System{Open: open, Nodes: 3, Partitioned: true, Txns: true, Clock: chaos.CanSkew | chaos.CanDrift, Queues: true})
 		})
 	}

@@ -2,7 +2,7 @@
 // of a [Claim] is a set of thresholds on the metrics of a run, which that run can
 // refute.
 //
-// A [File] holds claims and the scenarios that test them. [Report.Judge] assigns the verdicts.
+// [Report.Judge] assigns the verdicts.
 //
 // This package is an implementation detail of nines.
 package claims

@@ -13,9 +13,7 @@ import (
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/bench"
-	"nines/internal/measurement/trialkind"
-	"nines/internal/measurement/trialpart"
+	"nines/internal/base/suggest"
 	"nines/results"
 )
 
@@ -56,7 +54,7 @@ func (m Chosen) Runs(a, b Run) (Comparison, error) {
 
 // isOneImport reports whether a run is one history that was recorded elsewhere.
 func isOneImport(groups []group) bool {
-	return len(groups) == 1 && trialkind.Of(&groups[0].trials[0].Summary.Facts).IsImported()
+	return len(groups) == 1 && results.KindOf(&groups[0].trials[0].Summary.Facts).IsImported()
 }
 
 // BySystem compares each system of one run with the system labelled against, separately in each matrix
@@ -115,13 +113,13 @@ func unknownSystem(name string, groups []group) error {
 	for _, g := range groups {
 		names = append(names, g.name)
 	}
-	return bench.UnknownName("system", name, names)
+	return suggest.Unknown("system", name, names)
 }
 
 // side collects the usable trials of a group, and records the others in c.LeftOut.
 func (c *Comparison) side(of string, g group) Side {
 	s := Side{Name: g.name}
-	for _, parts := range trialpart.Group(g.trials, func(t *Trial) *results.Facts { return &t.Summary.Facts }) {
+	for _, parts := range results.GroupParts(g.trials, func(t *Trial) *results.Facts { return &t.Summary.Facts }) {
 		var whole view.Trial
 		for _, t := range parts {
 			whole = append(whole, &t.Summary)

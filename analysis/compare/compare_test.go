@@ -12,7 +12,6 @@ import (
 
 	"nines/analysis"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/results"
 )
 
@@ -189,7 +188,7 @@ func TestPercentilesAreMerged(t *testing.T) {
 	if row := find(t, &c.Pairs[0], "response_p50_ms"); !math.IsNaN(float64(row.A)) {
 		t.Errorf("without a log: %v, %q", row.A, c.Notes)
 	}
-	messagetest.Check(t, messages, "without a log", strings.Join(c.Notes, "\n"), "s-1 latency.hlog")
+	golden.Check(t, messages, "without a log", strings.Join(c.Notes, "\n"), "s-1 latency.hlog")
 }
 
 func TestLeftOutAndUnmatched(t *testing.T) {
@@ -212,9 +211,9 @@ func TestLeftOutAndUnmatched(t *testing.T) {
 	if !slices.Equal(trials, []string{"A s-2", "A s-3", "A s-4", "A s-5"}) || len(c.Unmatched) != 2 {
 		t.Errorf("left out: %+v, unmatched: %q", c.LeftOut, c.Unmatched)
 	}
-	messagetest.Check(t, messages, "left out", strings.Join(reasons, "\n"), "generator probe")
-	messagetest.Check(t, messages, "unmatched", strings.Join(c.Unmatched, "\n"), "mine yours")
-	messagetest.Check(t, messages, "notes", strings.Join(c.Notes, "\n"), "100 200")
+	golden.Check(t, messages, "left out", strings.Join(reasons, "\n"), "generator probe")
+	golden.Check(t, messages, "unmatched", strings.Join(c.Unmatched, "\n"), "mine yours")
+	golden.Check(t, messages, "notes", strings.Join(c.Notes, "\n"), "100 200")
 	if r := find(t, &c.Pairs[0], "throughput_ops_s"); r.A != 1 || r.NA != 1 || r.NB != 2 {
 		t.Errorf("%+v", r)
 	}
@@ -232,12 +231,12 @@ func TestNothingInCommon(t *testing.T) {
 	messages := golden.Open(t)
 	a, b := run("old", "s", 1), run("new", "other", 1)
 	_, err := Metrics().Runs(a, b)
-	messagetest.Error(t, messages, "other systems", err, "s other")
+	golden.Error(t, messages, "other systems", err, "s other")
 	// Matrix labels may be numbered, so the same label can denote different cells in two runs.
 	b = run("new", "s", 1)
 	b.Trials[0].Summary.Facts.Variant = []results.Variable{{Name: "for", Value: "1s"}}
 	_, err = Metrics().Runs(a, b)
-	messagetest.Error(t, messages, "another cell", err, "for=1s")
+	golden.Error(t, messages, "another cell", err, "for=1s")
 	if _, err := Metrics().Runs(a, a); err == nil {
 		t.Error("a run was compared with itself")
 	}
@@ -277,7 +276,7 @@ func TestBySystem(t *testing.T) {
 	}
 	messages.Check(t, "3pc as the baseline", names(c))
 	_, err = Metrics().BySystem(r, "4pc")
-	messagetest.Error(t, messages, "an unknown baseline", err, "2pc,for=1s 3pc,for=1s paxos,for=1s")
+	golden.Error(t, messages, "an unknown baseline", err, "2pc,for=1s 3pc,for=1s paxos,for=1s")
 	if _, err := Metrics().BySystem(run("x", "s", 1, 2), ""); err == nil {
 		t.Error("one system was compared")
 	}
@@ -322,7 +321,7 @@ func TestSystemThatMissedAFaultIsNotCompared(t *testing.T) {
 		t.Fatal(err)
 	}
 	why := c.Pairs[0].Spared
-	messagetest.Check(t, messages, "spared", why, "single isolate(leader)")
+	golden.Check(t, messages, "spared", why, "single isolate(leader)")
 	for i := range c.Pairs {
 		row := find(t, &c.Pairs[i], "throughput_ops_s")
 		if row.A == 0 || !math.IsNaN(float64(row.Change.Value)) || row.Says != Nothing || c.Pairs[i].Spared != why {

@@ -8,7 +8,6 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/threshold"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func TestMetricsAreFoundByName(t *testing.T) {
@@ -75,7 +74,7 @@ func TestJudge(t *testing.T) {
 		if j.Outcome != x.want || j.Pair != "s" {
 			t.Fatalf("%s: %+v, want %s", x.condition, j, x.want)
 		}
-		messagetest.Check(t, messages, x.condition+" "+names[x.of], j.Why, x.values)
+		golden.Check(t, messages, x.condition+" "+names[x.of], j.Why, x.values)
 	}
 	void := run("new", "s", 110)
 	void.Trials[0].Summary.Valid = false

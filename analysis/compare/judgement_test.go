@@ -10,7 +10,6 @@ import (
 	"nines/analysis/internal/downtime"
 	"nines/analysis/threshold"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/results"
 )
 
@@ -55,7 +54,7 @@ func checkJudgements(t *testing.T, messages *golden.Messages, name, text string,
 	if got := strings.Join(outcomes, ", "); got != want.outcomes {
 		t.Errorf("%s: %s, want %s", text, got, want.outcomes)
 	}
-	messagetest.Check(t, messages, name, strings.Join(lines, "\n"), want.values)
+	golden.Check(t, messages, name, strings.Join(lines, "\n"), want.values)
 }
 
 // The bound applies to the median over the valid trials.

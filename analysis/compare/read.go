@@ -7,7 +7,6 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/stored"
-	"nines/internal/measurement/machinekind"
 	"nines/results"
 )
 
@@ -63,7 +62,7 @@ func (c *Comparison) noteRun(r *Run, side string) {
 	for i := range r.Trials {
 		facts = append(facts, &r.Trials[i].Summary.Facts)
 	}
-	for _, line := range machinekind.Warnings(facts) {
+	for _, line := range results.MachineWarnings(facts) {
 		c.Notes = append(c.Notes, fmt.Sprintf("In %s, %s.", side, line))
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/results"
 )
 
@@ -46,7 +45,7 @@ func TestSettingDifferencesAreListed(t *testing.T) {
 		if len(got) != min(1, len(c.values)) {
 			t.Errorf("%s=%s: %q", c.name, c.value, got)
 		}
-		messagetest.Check(t, messages, c.name+"="+c.value, strings.Join(got, "\n"), c.values)
+		golden.Check(t, messages, c.name+"="+c.value, strings.Join(got, "\n"), c.values)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/internal/base/quorum"
-	"nines/internal/measurement/faulteffect"
+	"nines/internal/measurement/nodestate"
 	"nines/internal/measurement/shard"
 	"nines/results"
 )
@@ -46,8 +46,8 @@ type Observation struct {
 	// Layout is set if the shards are groups of nodes.
 	Layout *shard.Layout `json:"shard_layout,omitempty"`
 	// Quorum is the system's quorum, if known, and Effect is that of the [analysis.Episode].
-	Quorum quorum.Rule         `json:"quorum,omitzero"`
-	Effect *faulteffect.Effect `json:"effect,omitempty"`
+	Quorum quorum.Rule          `json:"quorum,omitzero"`
+	Effect *nodestate.Remainder `json:"effect,omitempty"`
 	// ValidMetrics names the metrics of an invalid trial that no failed check could have changed, separated by
 	// semicolons.
 	ValidMetrics string `json:"valid_metrics,omitempty"`

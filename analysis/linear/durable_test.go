@@ -6,7 +6,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func TestDurable(t *testing.T) {
@@ -69,7 +68,7 @@ func TestDurable(t *testing.T) {
 			if got.Verdict != tt.want || !slices.Equal(got.Bad, tt.bad) {
 				t.Errorf("got %s, %v, %q, want %s, %v", got.Verdict, got.Bad, got.Why, tt.want, tt.bad)
 			}
-			messagetest.Check(t, messages, tt.name, got.Why, tt.values)
+			golden.Check(t, messages, tt.name, got.Why, tt.values)
 		})
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 )
 
 // An explainer describes operations and tracks which ones it has mentioned, so that the explanation and
@@ -135,7 +134,7 @@ func (t *explainer) describe(op int32) string {
 		b.WriteString("read of " + t.names.Value(s.Result))
 	case s.Kind == bench.Write:
 		b.WriteString("write of " + t.names.Value(s.Arg))
-	case recordvalues.IsMismatch(s):
+	case bench.IsMismatch(s):
 		fmt.Fprintf(&b, "swap of %s for %s that found another value", t.names.Value(s.Expect), t.names.Value(s.Arg))
 	case s.Outcome == bench.OK && s.Result != s.Expect:
 		fmt.Fprintf(&b, "swap of %s that found %s", t.names.Value(s.Expect), t.names.Value(s.Result))

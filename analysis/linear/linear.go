@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 )
 
 // Verdict says whether a history passed a check.
@@ -115,7 +114,7 @@ func validate(samples []bench.Sample) (writes int, why string, bad []int) {
 func isRelevant(s *bench.Sample) bool {
 	switch s.Outcome {
 	case bench.OK:
-		return !recordvalues.IsMismatch(s)
+		return !bench.IsMismatch(s)
 	case bench.Unknown:
 		return s.Kind != bench.Read && !isNoopCAS(s)
 	}

@@ -10,7 +10,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -183,7 +182,7 @@ func TestHistories(t *testing.T) {
 			if got.Verdict != tt.want || !slices.Equal(got.Bad, tt.bad) {
 				t.Errorf("got %s, %v, %q, want %s, %v", got.Verdict, got.Bad, got.Why, tt.want, tt.bad)
 			}
-			messagetest.Check(t, messages, tt.name, got.Why, tt.values)
+			golden.Check(t, messages, tt.name, got.Why, tt.values)
 			if tt.want != Unknown && bruteForceVerdict(tt.history) != (tt.want == OK) {
 				t.Errorf("brute force contradicts the verdict %s", tt.want)
 			}
@@ -194,7 +193,7 @@ func TestHistories(t *testing.T) {
 func TestNodeNames(t *testing.T) {
 	messages := golden.Open(t)
 	got := Check(context.Background(), []bench.Sample{read(4, 5, 2, 3)}, Options{Nodes: []string{"a", "b"}})
-	messagetest.Check(t, messages, "explanation", got.Why, "4 b")
+	golden.Check(t, messages, "explanation", got.Why, "4 b")
 }
 
 // hard returns a history of one key with repeated values that is slow to search: all operations are
@@ -228,7 +227,7 @@ func TestSearchBudget(t *testing.T) {
 			if got.Verdict != tt.want {
 				t.Errorf("Check = %s, %q, want %s", got.Verdict, got.Why, tt.want)
 			}
-			messagetest.Check(t, messages, tt.name, got.Why, tt.values)
+			golden.Check(t, messages, tt.name, got.Why, tt.values)
 		})
 	}
 }

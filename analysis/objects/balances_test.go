@@ -7,7 +7,6 @@ import (
 	"nines/analysis/linear"
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func TestBalances(t *testing.T) {
@@ -42,6 +41,6 @@ func TestBalances(t *testing.T) {
 		if got.Verdict != c.verdict || len(got.Bad) != c.bad {
 			t.Errorf("%s: %+v, want %s", c.name, got, c.verdict)
 		}
-		messagetest.Check(t, messages, c.name, got.Why, c.values)
+		golden.Check(t, messages, c.name, got.Why, c.values)
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"nines/analysis/linear"
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 var aCounter = object{
@@ -115,7 +114,7 @@ func TestCounterViolations(t *testing.T) {
 		if got.Verdict != c.verdict || len(got.Bad) != c.bad {
 			t.Errorf("%s: %+v, want %s", c.name, got, c.verdict)
 		}
-		messagetest.Check(t, messages, c.name, got.Why, c.values)
+		golden.Check(t, messages, c.name, got.Why, c.values)
 	}
 }
 
@@ -139,7 +138,7 @@ func TestDurableCounters(t *testing.T) {
 		if got.Verdict != c.verdict {
 			t.Errorf("%s: %+v, want %s", c.name, got, c.verdict)
 		}
-		messagetest.Check(t, messages, c.name, got.Why, c.values)
+		golden.Check(t, messages, c.name, got.Why, c.values)
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/measurement/belief"
 )
 
 // SingleHolder checks that no two contenders of a [bench.Election] believed at the same time that they held the lock.
@@ -16,7 +15,7 @@ import (
 func SingleHolder(samples []bench.Sample, opts linear.Options) linear.Result {
 	h := &history{samples: samples, Options: opts}
 	ends := map[int32]time.Duration{}
-	for _, p := range belief.Periods(samples) {
+	for _, p := range bench.Beliefs(samples) {
 		h.ops = append(h.ops, op{sample: int32(p.Campaign), kind: bench.Campaign, arg: p.Token, sent: samples[p.Campaign].Sent, done: p.From})
 		ends[int32(p.Campaign)] = p.To
 	}

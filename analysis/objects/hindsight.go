@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 )
 
 // A check sees neither the rejected operations nor, if it is given a prefix of a history, the later responses.
@@ -43,7 +42,7 @@ func (h *history) neverAdded(o *op, element uint64, verb string) *violation {
 	name := h.Names.Value(element)
 	at := slices.IndexFunc(h.samples, func(s bench.Sample) bool {
 		r := h.records[s.Arg]
-		failed := s.Outcome == bench.Rejected || recordvalues.IsMismatch(&s)
+		failed := s.Outcome == bench.Rejected || bench.IsMismatch(&s)
 		return failed && s.Kind == bench.Transact && r != nil && r.Txn.Micros[0] == bench.Micro{Kind: bench.Append, Key: o.key, Arg: element}
 	})
 	if at < 0 {

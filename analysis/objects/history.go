@@ -9,7 +9,6 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 )
 
 // An op is an operation on an object that may have had an effect or returned a result.
@@ -60,7 +59,7 @@ func newHistory(samples []bench.Sample, records []bench.TxnRecord, opts linear.O
 	sort := slices.SortFunc[[]op] // becomes a stable sort if the pops of a drain must keep their order
 	for i := range samples {
 		s := &samples[i]
-		if s.Outcome != bench.OK && s.Outcome != bench.Unknown || !used[s.Key] || recordvalues.IsMismatch(s) {
+		if s.Outcome != bench.OK && s.Outcome != bench.Unknown || !used[s.Key] || bench.IsMismatch(s) {
 			continue
 		}
 		o := op{sample: int32(i), kind: s.Kind, key: s.Key, arg: s.Arg, sent: s.Sent, done: s.Done, final: s.Class == bench.Final}

@@ -8,7 +8,6 @@ import (
 	"nines/analysis/linear"
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/internal/test/testenv"
 )
 
@@ -49,7 +48,7 @@ func TestLockViolations(t *testing.T) {
 		if got.Verdict != c.verdict || (len(got.Bad) == 2) != (c.verdict == linear.Illegal) {
 			t.Errorf("%s: %+v, want %s", c.name, got, c.verdict)
 		}
-		messagetest.Check(t, messages, c.name, got.Why, c.values)
+		golden.Check(t, messages, c.name, got.Why, c.values)
 	}
 }
 

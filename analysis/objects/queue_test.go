@@ -8,7 +8,6 @@ import (
 	"nines/analysis/linear"
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 var aQueue = object{
@@ -90,7 +89,7 @@ func TestQueueViolations(t *testing.T) {
 		if got.Verdict != c.verdict || len(got.Bad) != c.bad {
 			t.Errorf("%s: %+v, want %s", c.name, got, c.verdict)
 		}
-		messagetest.Check(t, messages, c.name, got.Why, c.values)
+		golden.Check(t, messages, c.name, got.Why, c.values)
 	}
 }
 
@@ -115,6 +114,6 @@ func TestDurableQueues(t *testing.T) {
 		if got.Verdict != c.verdict {
 			t.Errorf("%s: %+v, want %s", c.name, got, c.verdict)
 		}
-		messagetest.Check(t, messages, c.name, got.Why, c.values)
+		golden.Check(t, messages, c.name, got.Why, c.values)
 	}
 }

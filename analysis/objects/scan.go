@@ -9,7 +9,6 @@ import (
 
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 )
 
 // Scans checks that some order of the inserts, reads and range scans explains every result and respects
@@ -72,7 +71,7 @@ type rangeRead struct {
 
 // addInserts records each write that may have had an effect as an insert.
 func (s *scans) addInserts() (why string) {
-	s.probes = map[uint64]bool{recordvalues.UntrackedValue: true}
+	s.probes = map[uint64]bool{bench.UntrackedValue: true}
 	for i := range s.samples {
 		x := &s.samples[i]
 		switch {

@@ -9,9 +9,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // keyOf returns the key of an insert, in a different order than the IDs.
@@ -112,7 +110,7 @@ func TestScanViolations(t *testing.T) {
 		if got.Verdict != c.verdict {
 			t.Errorf("%s: %+v, want %s", c.name, got, c.verdict)
 		}
-		messagetest.Check(t, messages, c.name, got.Why, c.values)
+		golden.Check(t, messages, c.name, got.Why, c.values)
 	}
 }
 
@@ -128,11 +126,11 @@ func TestScansIntoProbes(t *testing.T) {
 	if got.Verdict != txn.Illegal {
 		t.Errorf("%+v", got)
 	}
-	messagetest.Check(t, messages, "explanation", got.Why, "5")
+	golden.Check(t, messages, "explanation", got.Why, "5")
 }
 
 func TestScanIntoAnUntrackedWrite(t *testing.T) {
-	s, r := records([]event{inserted(1, 2, 5, 50), scanned(5, 6, 1, 2, 50, recordvalues.UntrackedValue)})
+	s, r := records([]event{inserted(1, 2, 5, 50), scanned(5, 6, 1, 2, 50, bench.UntrackedValue)})
 	if got := Scans(s, r, txn.Options{}); got.Verdict != txn.OK {
 		t.Errorf("%+v", got)
 	}

@@ -8,7 +8,6 @@ import (
 	"nines/analysis/linear"
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 var aSet = object{
@@ -76,6 +75,6 @@ func TestSetViolations(t *testing.T) {
 		if got.Verdict != c.verdict {
 			t.Errorf("%s: %+v, want %s", name, got, c.verdict)
 		}
-		messagetest.Check(t, messages, name, got.Why, c.values)
+		golden.Check(t, messages, name, got.Why, c.values)
 	}
 }

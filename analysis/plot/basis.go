@@ -8,7 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialpart"
+	"nines/results"
 )
 
 // basis formats [Chart.Basis] from the sample size, the confidence interval and the time resolution.
@@ -29,10 +29,10 @@ func singleTrialBasis(s System, t *analysis.Summary, resolution string) string {
 
 // partOf returns the words that precede a trial if only one of its parts is drawn.
 func partOf(t *analysis.Summary) string {
-	if trialpart.IsWhole(&t.Facts) {
+	if results.IsWholeTrial(&t.Facts) {
 		return ""
 	}
-	return fmt.Sprintf("part %d of ", trialpart.Number(&t.Facts))
+	return fmt.Sprintf("part %d of ", results.PartNumber(&t.Facts))
 }
 
 func trialCountText(trials int) string {

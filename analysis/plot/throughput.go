@@ -14,7 +14,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 )
 
 // Throughput charts the requests per second of a system's typical trial over time: offered, succeeded,
@@ -208,7 +208,7 @@ func throughputAlt(s System, t *analysis.Summary) string {
 	fmt.Fprintf(&alt, "%s: %s successful requests per second, %s of them within the SLO", s.label(), Three(t.Throughput), Three(t.Goodput))
 	for _, e := range t.Episodes {
 		if e.NA == "" {
-			fmt.Fprintf(&alt, "; %s from %s to %s", faultstages.Name(e.Fault), Time(e.Start), Time(e.End))
+			fmt.Fprintf(&alt, "; %s from %s to %s", faultexpr.ShortName(e.Fault), Time(e.Start), Time(e.End))
 		}
 	}
 	return alt.String() + "."

@@ -15,8 +15,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/checkname"
 	"nines/internal/measurement/shard"
+	"nines/results"
 )
 
 // Outage selects the definition of an outage.
@@ -209,7 +209,7 @@ func outageOf(t *analysis.Summary, i int, which Outage) (Episode, error) {
 		return out, fmt.Errorf("%s was still active, so the outage cannot be attributed to one fault", t.Beside(i))
 	}
 	if checks := downtimeFlaws(t, e, which); checks != nil {
-		return out, fmt.Errorf("not valid: %s", checkname.Flaws(checks))
+		return out, fmt.Errorf("not valid: %s", results.CheckFlaws(checks))
 	}
 	for _, g := range t.Gates {
 		if g.Name == analysis.HealthGate(i) && (g.Warn || !g.Pass) {

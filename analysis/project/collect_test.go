@@ -9,7 +9,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/results"
 )
 
@@ -71,7 +70,7 @@ func TestCollect(t *testing.T) {
 	if len(raft.LeftOut) != 7 {
 		t.Errorf("left out: %q", raft.LeftOut)
 	}
-	messagetest.Check(t, messages, "left out", strings.Join(raft.LeftOut, "\n"), "raft-2 raft-3 raft-4 raft-5 raft-6 raft-7 ended early slipped")
+	golden.Check(t, messages, "left out", strings.Join(raft.LeftOut, "\n"), "raft-2 raft-3 raft-4 raft-5 raft-6 raft-7 ended early slipped")
 	if len(raft.NA) != 1 || raft.NA[0] != "kill(leader)" {
 		t.Errorf("n/a: %v", raft.NA)
 	}
@@ -110,7 +109,7 @@ func TestOverlappingEpisodes(t *testing.T) {
 		if len(got.LeftOut) != 1 {
 			t.Fatalf("%s: left out: %q", which, got.LeftOut)
 		}
-		messagetest.Check(t, messages, "left out", got.LeftOut[0], "raft-1 20")
+		golden.Check(t, messages, "left out", got.LeftOut[0], "raft-1 20")
 	}
 }
 
@@ -137,7 +136,7 @@ func TestConcurrentFaults(t *testing.T) {
 	if len(got.LeftOut) != 3 {
 		t.Fatalf("left out: %q", got.LeftOut)
 	}
-	messagetest.Check(t, messages, "left out", strings.Join(got.LeftOut, "\n"), "kill(n2) 10 kill(n1)")
+	golden.Check(t, messages, "left out", strings.Join(got.LeftOut, "\n"), "kill(n2) 10 kill(n1)")
 }
 
 func TestReadCSV(t *testing.T) {
@@ -169,7 +168,7 @@ func TestReadCSV(t *testing.T) {
 		"class,outage_s,censored\na,1,maybe\n": "censored",
 	} {
 		_, _, err := ReadCSV("o.csv", strings.NewReader(text))
-		messagetest.Error(t, messages, text, err, mentions)
+		golden.Error(t, messages, text, err, mentions)
 	}
 }
 
@@ -202,10 +201,10 @@ func TestNotesOnOutages(t *testing.T) {
 		if err != nil || len(got) != 1 || (len(notes) > 0) != (values != "") {
 			t.Errorf("%q: %+v, %q, %v", text, got, notes, err)
 		}
-		messagetest.Check(t, messages, text, strings.Join(notes, "\n"), values)
+		golden.Check(t, messages, text, strings.Join(notes, "\n"), values)
 	}
 	_, _, err := ReadCSV("o", strings.NewReader("class,outage_s\n"+strings.Repeat("a,1\n", maxOutages+1)))
-	messagetest.Error(t, messages, "too many", err, "100000")
+	golden.Error(t, messages, "too many", err, "100000")
 }
 
 // classesOverlap reports whether the pattern of one class matches the fault that another is named after.
@@ -258,7 +257,7 @@ func TestDependentEpisodesAreExcluded(t *testing.T) {
 	if len(got.Episodes) != 1 || len(got.LeftOut) != 1 {
 		t.Fatalf("%d episodes; left out: %q", len(got.Episodes), got.LeftOut)
 	}
-	messagetest.Check(t, messages, "left out", got.LeftOut[0], "25 90 100")
+	golden.Check(t, messages, "left out", got.LeftOut[0], "25 90 100")
 }
 
 // Writes fail for 4 s while every node serves reads. That counts as downtime.

@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"nines/internal/base/quorum"
-	"nines/internal/measurement/faulteffect"
+	"nines/internal/measurement/nodestate"
 	"nines/internal/measurement/shard"
 )
 
@@ -30,8 +30,8 @@ type Episode struct {
 	hidden   float64 // further downtime that time in which the service was not observed may hide
 	excluded bool    // the episode counts only against the system
 
-	effect  *faulteffect.Effect // nil if it was not recorded
-	stopped int                 // the number of stopped voters in an imported record; 0 if unknown
+	effect  *nodestate.Remainder // nil if it was not recorded
+	stopped int                  // the number of stopped voters in an imported record; 0 if unknown
 	// noQuorum means that only the repair can end the outage, and inevitable that this holds for every such fault.
 	noQuorum, inevitable bool
 	// explained means that no episode disputes noQuorum, so this one says nothing about how other outages end.

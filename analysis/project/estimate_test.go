@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // slowFailover projects 20 faults of the given length on a system that fails over in 25 to 40 s. With 6
@@ -38,7 +37,7 @@ func TestFaultsShorterThanFailover(t *testing.T) {
 		if len(p.Next) != 1 {
 			t.Fatalf("faults of %v s: advice %+v", length, p.Next)
 		}
-		messagetest.Values(t, p.Next[0].What, "kill(leader) 3")
+		golden.Values(t, p.Next[0].What, "kill(leader) 3")
 		messages.Check(t, "advice", golden.Words(p.Next[0].What))
 	}
 }

@@ -6,7 +6,6 @@ import (
 
 	"nines/analysis/stats"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // withDurations returns episodes of kill(leader) from pairs of duration and outage.
@@ -48,7 +47,7 @@ func TestKinds(t *testing.T) {
 		if f.Bound != c.bound || math.Abs(f.B-c.until) > 1e-12 || f.Presumed != (name == "not known") {
 			t.Errorf("%s: %s, %v until the repair: %s", name, f.Bound, f.B, f.Why)
 		}
-		messagetest.Check(t, messages, name, f.Why, c.values)
+		golden.Check(t, messages, name, f.Why, c.values)
 	}
 }
 

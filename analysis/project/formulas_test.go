@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // overlapTolerance allows for the chance that outages overlap, which the hand-computed sums ignore.
@@ -116,7 +115,7 @@ func TestPartlySharedEpisodesAreRefused(t *testing.T) {
 	a.Faults, b.Faults = []string{"kill(leader)"}, []string{"kill(*)"}
 	_, err := Project(System{Name: "x", Episodes: append(outages("kill(leader)", 1), outages("kill(n2)", 1)...)},
 		Table{Name: "t", Entries: []Entry{a, b}}, Options{SLO: 0.9, Years: 1})
-	messagetest.Error(t, messages, "error", err, `kill(leader) "a" "b"`)
+	golden.Error(t, messages, "error", err, `kill(leader) "a" "b"`)
 }
 
 // With 3 nodes at 2 crashes per year each, 2 crashes hit the leader and 4 a follower. A leader crash
@@ -132,10 +131,10 @@ func TestRoles(t *testing.T) {
 	near(t, "follower, high", p.Classes[1].Rate.High, 8, 1e-12)
 	s.Nodes = 0
 	_, err := Project(s, Table{Name: "t", Entries: []Entry{e}}, Options{SLO: 0.9, Years: 1})
-	messagetest.Error(t, messages, "a rate per node, without nodes", err, "--nodes")
+	golden.Error(t, messages, "a rate per node, without nodes", err, "--nodes")
 	e.PerNode = false
 	_, err = Project(s, Table{Name: "t", Entries: []Entry{e}}, Options{SLO: 0.9, Years: 1})
-	messagetest.Error(t, messages, "a rate per role, without nodes", err, "--nodes")
+	golden.Error(t, messages, "a rate per role, without nodes", err, "--nodes")
 }
 
 // Crashes stand in for a failed machine only if host-down was not measured.

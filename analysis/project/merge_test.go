@@ -6,7 +6,6 @@ import (
 
 	"nines/analysis"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func TestMergeable(t *testing.T) {
@@ -38,6 +37,6 @@ func TestMergeable(t *testing.T) {
 		"another time-out":  {slower, true},
 		"settings not told": {Run{Dir: "b", Summaries: run("b", 2, time.Hour, nil).Summaries}, false},
 	} {
-		messagetest.ErrorIf(t, messages, name, Mergeable([]Run{a, c.b}), c.refused)
+		golden.ErrorIf(t, messages, name, Mergeable([]Run{a, c.b}), c.refused)
 	}
 }

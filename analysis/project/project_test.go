@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // The simulated years have the moments that the formulas give, both for classes summed fault by fault
@@ -64,7 +63,7 @@ func TestOneEpisode(t *testing.T) {
 	if p.Next[0].Class != "a" {
 		t.Errorf("advice: %v", p.Next)
 	}
-	messagetest.Values(t, p.Next[0].What, "100")
+	golden.Values(t, p.Next[0].What, "100")
 	messages.Check(t, "advice", golden.Words(p.Next[0].What))
 }
 

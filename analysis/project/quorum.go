@@ -7,7 +7,7 @@ import (
 
 	"nines/internal/base/humanize"
 	"nines/internal/base/quorum"
-	"nines/internal/measurement/faulteffect"
+	"nines/internal/measurement/nodestate"
 )
 
 // rule returns the system's quorum, and the size of each group of nodes to which it applies.
@@ -45,7 +45,7 @@ func (s *System) checkRule() error {
 
 // effectOf returns what a fault did to the nodes, or nil if that is unknown. Where it was not recorded, the rates
 // may say that the faults of its class take one node down, and whether that is the leader.
-func (s *System) effectOf(e *Episode, c Class) *faulteffect.Effect {
+func (s *System) effectOf(e *Episode, c Class) *nodestate.Remainder {
 	r, _ := s.rule()
 	oneGroup := s.Nodes > 0 && s.layout == nil
 	stopsVoter := c.ofLeader || r.For(s.Nodes).Voters == s.Nodes
@@ -53,15 +53,15 @@ func (s *System) effectOf(e *Episode, c Class) *faulteffect.Effect {
 	case e.effect != nil:
 		return e.effect
 	case e.stopped > 0:
-		return faulteffect.Stopping(e.stopped, s.Nodes, c.ofLeader)
+		return nodestate.Stopping(e.stopped, s.Nodes, c.ofLeader)
 	case c.nodeDown && oneGroup && stopsVoter:
-		return faulteffect.Stopping(1, s.Nodes, c.ofLeader)
+		return nodestate.Stopping(1, s.Nodes, c.ofLeader)
 	}
 	return nil
 }
 
 // quorumLoss returns the effect of an episode's fault if that left no quorum according to the rule, or else nil.
-func (s *System) quorumLoss(e *Episode, c Class) *faulteffect.Effect {
+func (s *System) quorumLoss(e *Episode, c Class) *nodestate.Remainder {
 	r, _ := s.rule()
 	if effect := s.effectOf(e, c); effect != nil && effect.LosesQuorum(r) {
 		return effect
@@ -86,8 +86,8 @@ func (e *Episode) showsService() bool {
 func (s *System) markQuorumLosses(c Class, kind string, episodes []Episode) {
 	r, _ := s.rule()
 	ruleDecides := c.nodeDown && kind != Reads
-	lasted := map[*Episode]*faulteffect.Effect{}
-	recovered := map[faulteffect.Votes]float64{} // the longest outage that ended although the rule says that it could not
+	lasted := map[*Episode]*nodestate.Remainder{}
+	recovered := map[nodestate.Votes]float64{} // the longest outage that ended although the rule says that it could not
 	for i := range episodes {
 		e := &episodes[i]
 		switch effect := s.quorumLoss(e, c); {

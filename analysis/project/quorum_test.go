@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/flaws"
 	"nines/bench"
 	"nines/internal/base/quorum"
-	"nines/internal/measurement/faulteffect"
+	"nines/internal/measurement/nodestate"
 	"nines/internal/test/testenv"
 )
 
@@ -30,7 +30,7 @@ func (j injection) stopping(target string, nodes ...string) analysis.Summary {
 	s.Facts.Guarantees.Design.Quorum = quorum.Majority()
 	v := bench.Interval{Nodes: nodes, Down: nodes, Leaders: []string{"n1"}, Targets: []bench.Target{{Name: target, Nodes: nodes}}}
 	e := &s.Episodes[0]
-	e.Effect = faulteffect.Of(&s.Facts, &v)
+	e.Effect = nodestate.RemainderOf(&s.Facts, &v)
 	s.Gaps.Measured = true
 	e.For = e.HealFrom
 	e.Inject.Gap = e.Inject.SLO

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"nines/analysis/stats"
+	"nines/bench"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
 	"nines/internal/measurement/shard"
 )
 
@@ -174,7 +174,7 @@ func (c Class) Matches(fault string) bool {
 // matchesFault is like matches, but a * does not stand for the holder of a lock. That is no node, so the rates of
 // nodes do not apply to it.
 func matchesFault(pattern, fault string) bool {
-	return matches(pattern, fault) && (faultexpr.HasRole(pattern, faultkind.Holder) || !faultexpr.HasRole(fault, faultkind.Holder))
+	return matches(pattern, fault) && (faultexpr.HasRole(pattern, bench.HolderTarget) || !faultexpr.HasRole(fault, bench.HolderTarget))
 }
 
 // matches reports whether text matches pattern, in which * matches any text. Matching each literal part

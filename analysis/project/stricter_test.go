@@ -8,7 +8,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/base/quorum"
-	"nines/internal/measurement/faulteffect"
+	"nines/internal/measurement/nodestate"
 )
 
 func nodeCrash() Entry {
@@ -74,7 +74,7 @@ func TestReadsWithoutQuorumContradictNothing(t *testing.T) {
 func TestUnreplicatedShardsHaveNoOverlap(t *testing.T) {
 	trial := injection{fault: "crash(leader)", length: 120, reads: 120, writes: 120}.stopping("leader", "n1")
 	trial.Facts.Guarantees.Partitioned = true
-	trial.Episodes[0].Effect = faulteffect.Of(&trial.Facts, &bench.Interval{Down: []string{"n1"}})
+	trial.Episodes[0].Effect = nodestate.RemainderOf(&trial.Facts, &bench.Interval{Down: []string{"n1"}})
 	for _, s := range systemsOf(trial) {
 		if p := year(t, s, nodeCrash()); p.Expected.Overlap != 0 || len(contradictions(p)) > 0 {
 			t.Errorf("%+v, with the warnings %q", p.Expected, p.Warnings)

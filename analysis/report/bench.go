@@ -12,7 +12,6 @@ import (
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/measurement/machinekind"
 	"nines/results"
 )
 
@@ -24,7 +23,7 @@ import (
 func BenchLines(summaries []analysis.Summary) []results.BenchLine {
 	run := view.Of(summaries)
 	all := view.WholeTrials(run.Trials)
-	unequal := len(machinekind.Of(run.Facts())) > 1
+	unequal := len(results.MachineKinds(run.Facts())) > 1
 	lines := make([]results.BenchLine, len(all))
 	cells := map[string][]int{}
 	for i, trial := range all {

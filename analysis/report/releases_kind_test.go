@@ -4,7 +4,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -20,7 +19,7 @@ func TestKindsOfReleasedRuns(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			k := trialkind.Of(&r.Facts)
+			k := results.KindOf(&r.Facts)
 			existing, imported := name == "watch", name == "request-log"
 			watch := existing && release != "f96929b" // its watches have no minimum outage, and are analyzed as runs
 			if k.IsWatch() != watch || k.IsImported() != imported || k.UsesBroker() != (name == "broker") ||

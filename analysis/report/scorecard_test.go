@@ -18,7 +18,6 @@ import (
 	"nines/analysis/project"
 	"nines/analysis/saturation"
 	"nines/internal/base/environ"
-	"nines/internal/base/recordvalues"
 	"nines/internal/comparison/scorecard"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -281,7 +280,7 @@ func TestScorecardGivesAnOverloadNoLatency(t *testing.T) {
 }
 
 func TestScorecardSaysWhatANameMeans(t *testing.T) {
-	row := func(name string, origin recordvalues.Origin, settings map[string]string, changed ...string) scorecard.Row {
+	row := func(name string, origin results.Origin, settings map[string]string, changed ...string) scorecard.Row {
 		r := scoredRow(name, 1000, 1.2)
 		f := &r.Steps.Faults.Trials[0].Facts
 		f.Adapter = name
@@ -291,8 +290,8 @@ func TestScorecardSaysWhatANameMeans(t *testing.T) {
 		return r
 	}
 	c, dir, summary := writeScorecard(t,
-		row("ours", recordvalues.Reference, map[string]string{"prevote": "false", "parallel": "false"}),
-		row("lib", recordvalues.Library, map[string]string{"prevote": "true", "async": "false"}, "async"),
+		row("ours", results.Reference, map[string]string{"prevote": "false", "parallel": "false"}),
+		row("lib", results.Library, map[string]string{"prevote": "true", "async": "false"}, "async"),
 		row("yours", "", nil))
 	mustSay(t, summary, "lib (no-async)", "ours (no-prevote)", "Libraries: lib.", "written for nines: ours.", "async=false")
 	for _, name := range []string{scorecard.TablesFile, scorecard.PageFile, scorecard.File, "charts/faults-consensus-protocols.svg", "charts/throughput-downtime.svg"} {

@@ -14,9 +14,9 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/plot/plottest"
-	"nines/internal/base/recordvalues"
 	"nines/internal/comparison/scorecard"
 	"nines/internal/test/golden"
+	"nines/results"
 )
 
 // steady is a trial without faults, with the given median latency in ms.
@@ -42,13 +42,13 @@ func onNodes(nodes int, throughput, busiest float64) analysis.Summary {
 	s := steady(100, 1)
 	s.Throughput = throughput
 	s.Facts.Nodes = make([]string, nodes)
-	s.Facts.CPUModel = &recordvalues.CPUModel{Period: time.Second, Nodes: []recordvalues.NodeCPU{{Busy: time.Duration(busiest * 1e9)}}}
+	s.Facts.CPUModel = &results.CPUModel{Period: time.Second, Nodes: []results.NodeCPU{{Busy: time.Duration(busiest * 1e9)}}}
 	return s
 }
 
 func TestWhatToChoose(t *testing.T) {
 	qualified := inRegions("near", 30)
-	qualified.Steps.Faults.Trials[0].Facts.Implementation = recordvalues.Implementation{Qualifiers: []string{"no leases"}}
+	qualified.Steps.Faults.Trials[0].Facts.Implementation = results.Implementation{Qualifiers: []string{"no leases"}}
 	single := inRegions("single", 1)
 	single.Steps.Faults.Trials[0].Facts.Nodes = []string{"n1"}
 	sized := func(name string, throughput, busiest float64) scorecard.Row {

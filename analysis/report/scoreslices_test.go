@@ -7,9 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/base/slicing"
 	"nines/internal/comparison/scorecard"
-	"nines/internal/measurement/slicerecord"
 	"nines/results"
 )
 
@@ -26,12 +24,12 @@ func ranOn(m results.Machine, r scorecard.Row) scorecard.Row {
 // summaryOfMerged reports a scorecard of three slices, one on each of the machines. The others are missing.
 func summaryOfMerged(t *testing.T, machines []results.Machine, rows ...scorecard.Row) string {
 	t.Helper()
-	var present []slicerecord.Record
+	var present []results.SliceRecord
 	for i, m := range machines {
-		present = append(present, slicerecord.Record{Slice: slicing.Slice{Index: i + 1, Count: 3}, Complete: true, Machines: []results.Machine{m}})
+		present = append(present, results.SliceRecord{Slice: results.Slice{Index: i + 1, Count: 3}, Complete: true, Machines: []results.Machine{m}})
 	}
 	var out bytes.Buffer
-	if err := Scorecard(&out, t.ArtifactDir(), &scorecard.Card{Rows: rows, Slices: slicerecord.All(3, present)}, View{Verbose: true}); err != nil {
+	if err := Scorecard(&out, t.ArtifactDir(), &scorecard.Card{Rows: rows, Slices: results.AllSlices(3, present)}, View{Verbose: true}); err != nil {
 		t.Fatal(err)
 	}
 	return strings.Join(strings.Fields(out.String()), " ")
@@ -41,7 +39,7 @@ func TestMergedScorecardNamesUnequalMachines(t *testing.T) {
 	a, b, large := results.Machine{Host: "a", CPU: "X", Cores: 2}, results.Machine{Host: "b", CPU: "X", Cores: 2}, results.Machine{Host: "c", CPU: "X", Cores: 8}
 	for second, warns := range map[results.Machine]bool{b: false, large: true} {
 		summary := summaryOfMerged(t, []results.Machine{a, b, large}, ranOn(a, scoredRow("raft", 1000, 1)), ranOn(second, commitRow("2pc", 500, 4000)))
-		if !strings.Contains(summary, "3 slices on a, b ("+slicerecord.Model(a)+"); c ("+slicerecord.Model(large)+")") || strings.Contains(summary, "Incomplete") {
+		if !strings.Contains(summary, "3 slices on a, b ("+results.MachineModel(a)+"); c ("+results.MachineModel(large)+")") || strings.Contains(summary, "Incomplete") {
 			t.Errorf("want all machines, and nothing missing: %s", summary)
 		}
 		if strings.Contains(summary, "raft on "+a.OfTrial().Kind()+"; 2pc on "+large.OfTrial().Kind()) != warns || strings.Contains(summary, "Unequal machines") != warns {
@@ -64,7 +62,7 @@ func TestNoVerdictWithoutTheSliceOfTheFaults(t *testing.T) {
 }
 
 func TestSliceOfAScorecardHasOnlyVerdicts(t *testing.T) {
-	c := &scorecard.Card{Slice: slicing.Slice{Index: 1, Count: 2}, Rows: []scorecard.Row{withViolation(scoredRow("raft", 1000, 1), scorecard.Crash)}}
+	c := &scorecard.Card{Slice: results.Slice{Index: 1, Count: 2}, Rows: []scorecard.Row{withViolation(scoredRow("raft", 1000, 1), scorecard.Crash)}}
 	dir := t.TempDir()
 	var out bytes.Buffer
 	err := Scorecard(&out, dir, c, View{})

@@ -5,14 +5,14 @@ import (
 	"path/filepath"
 	"testing"
 
-	"nines/internal/base/recordvalues"
 	"nines/internal/comparison/scorecard"
+	"nines/results"
 )
 
 func TestScorecardNamesItsTransport(t *testing.T) {
 	for recorded, want := range map[string]string{
-		recordvalues.TCPTransport: "tcp",
-		"":                        "messages", // as earlier releases recorded it
+		results.TCPTransport: "tcp",
+		"":                   "messages", // as earlier releases recorded it
 	} {
 		row := scoredRow("paxos", 3000, 1.2)
 		for i := range row.Steps.Faults.Trials {

@@ -12,7 +12,6 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
-	"nines/internal/base/recordvalues"
 	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
@@ -105,14 +104,14 @@ func TestConditionsOfOlderTrials(t *testing.T) {
 }
 
 func TestRecordedConditions(t *testing.T) {
-	slow := recordvalues.Scenario{DiskKind: "memory", DiskSync: 2 * time.Millisecond, Changed: []recordvalues.ChangedField{
+	slow := results.Scenario{DiskKind: "memory", DiskSync: 2 * time.Millisecond, Changed: []results.ChangedField{
 		{Path: "nodes", Value: "5"},
 		{Path: "timing.election", Value: "3s", Condition: true},
 		{Path: "of_a_later_release", Value: "on", Condition: true},
 	}}
-	other := recordvalues.Scenario{DiskKind: "memory", Changed: slow.Changed[:2]}
+	other := results.Scenario{DiskKind: "memory", Changed: slow.Changed[:2]}
 	for name, c := range map[string]struct {
-		second     *recordvalues.Scenario
+		second     *results.Scenario
 		axis, want string
 	}{
 		"equal trials":     {second: &slow, want: "simulated fsync 2 ms; of_a_later_release=on; timing.election=3s"},
@@ -135,11 +134,11 @@ func TestRecordedConditions(t *testing.T) {
 }
 
 func TestScorecardConditionsNameTheHostOfAServer(t *testing.T) {
-	chosen := []recordvalues.ChangedField{{Path: "host", Value: "sandbox", Condition: true}}
-	for _, changed := range [][]recordvalues.ChangedField{nil, chosen} {
+	chosen := []results.ChangedField{{Path: "host", Value: "sandbox", Condition: true}}
+	for _, changed := range [][]results.ChangedField{nil, chosen} {
 		trials := slices.Clone(quickstart()[1:2])
 		f := &trials[0].Facts
-		f.Host, f.RoundTrip, f.Scenario = "sandbox", 0, &recordvalues.Scenario{DiskKind: "files", Changed: changed}
+		f.Host, f.RoundTrip, f.Scenario = "sandbox", 0, &results.Scenario{DiskKind: "files", Changed: changed}
 		var score view.Score
 		score.Steps.Faults.Trials = trials
 		if got := section.NewScorecard(new(scorecard.Card), []view.Score{score}).BriefConditions; len(got) != 1 || got[0].Text != "host=sandbox." {

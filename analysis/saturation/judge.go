@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/number"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/checkname"
+	"nines/results"
 )
 
 // A Judgement is the outcome of an open-loop trial at one rate.
@@ -108,7 +108,7 @@ func millis(d time.Duration) analysis.MS { return analysis.MS(d.Seconds() * 1000
 func firstFailedCheck(s *analysis.Summary, after bool) (o Outcome, why string, found bool) {
 	for _, g := range s.Gates {
 		if b := checkEffectOf(g.Name); !g.Pass && b.outcome != Held && b.after == after {
-			return b.outcome, checkname.Flaw(g.Name) + ": " + g.Saw, true
+			return b.outcome, results.CheckFlaw(g.Name) + ": " + g.Saw, true
 		}
 	}
 	return Held, "", false

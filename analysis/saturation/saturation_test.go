@@ -12,7 +12,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/saturation"
 	"nines/bench"
-	"nines/internal/measurement/checkname"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -264,7 +263,7 @@ func TestGatesOfTheGenerator(t *testing.T) {
 		switch j := saturation.Judge(&s, slo); {
 		case want == "" && j.Outcome != saturation.Held:
 			t.Errorf("a good trial: %+v", j)
-		case want != "" && (j.Outcome != saturation.Unfit || !strings.HasPrefix(j.Why, checkname.Flaw(want)+": ")):
+		case want != "" && (j.Outcome != saturation.Unfit || !strings.HasPrefix(j.Why, results.CheckFlaw(want)+": ")):
 			t.Errorf("%s: %+v", want, j)
 		}
 	}

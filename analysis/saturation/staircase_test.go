@@ -12,7 +12,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/saturation"
 	"nines/analysis/stats"
-	"nines/internal/measurement/checkname"
 	"nines/results"
 )
 
@@ -247,7 +246,7 @@ func TestOutcomesOfInvalidTrials(t *testing.T) {
 		s := newMachine(1).trial(results.Variable{Name: saturation.Rate, Value: "1000"})
 		c.spoil(&s)
 		o := saturation.Of([]analysis.Summary{s}, staircase).Systems[0].Open[0]
-		if o.Outcome != c.want || !strings.Contains(o.Why, checkname.Flaw(c.why)) {
+		if o.Outcome != c.want || !strings.Contains(o.Why, results.CheckFlaw(c.why)) {
 			t.Errorf("%s: %s, %q; want %s, %q", c.name, o.Outcome, o.Why, c.want, c.why)
 		}
 	}

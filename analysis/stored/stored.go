@@ -16,7 +16,6 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/internal/measurement/trialpart"
 	"nines/results"
 )
 
@@ -85,8 +84,8 @@ func findGaps(run *results.Run, summaries []analysis.Summary, damage map[string]
 	// A further part enters the manifest only when it begins. A run that has ended has begun all that it could.
 	for i := range summaries {
 		f := &summaries[i].Facts
-		next := trialpart.Name(trialpart.Trial(f), trialpart.Number(f)+1)
-		if m.Ended == nil && !trialpart.IsLast(f) && f.Interrupted == nil && !accounted[next] {
+		next := results.PartName(results.TrialOfPart(f), results.PartNumber(f)+1)
+		if m.Ended == nil && !results.IsLastPart(f) && f.Interrupted == nil && !accounted[next] {
 			gaps = append(gaps, results.Gap{Trial: next})
 		}
 	}

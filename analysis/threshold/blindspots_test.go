@@ -6,12 +6,11 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
 func TestMixesCosts(t *testing.T) {
-	separate := &analysis.Summary{Facts: results.Facts{Probe: time.Second, WorkloadCost: new(recordvalues.WorkloadCost)}}
+	separate := &analysis.Summary{Facts: results.Facts{Probe: time.Second, WorkloadCost: new(results.WorkloadCost)}}
 	probed := &analysis.Summary{Facts: results.Facts{Probe: time.Second}}
 	faulted := &analysis.Summary{Episodes: make([]analysis.Episode, 1)}
 	for i, c := range []struct {

@@ -10,8 +10,8 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/bench"
 	"nines/internal/base/faultexpr"
+	"nines/internal/base/suggest"
 	"nines/results"
 )
 
@@ -121,7 +121,7 @@ func (c *Threshold) whyNoMatch(t *Term, trials []PlannedTrial) error {
 		}
 		switch {
 		case known != nil:
-			return bench.UnknownName(s.Name, s.Value, known)
+			return suggest.Unknown(s.Name, s.Value, known)
 		case s.Name == faultName && t.PerInjection:
 			return fmt.Errorf("no trial matches %s: there are no faults", t.String())
 		case s.Name == faultName:

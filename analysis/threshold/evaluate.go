@@ -14,7 +14,6 @@ import (
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
 	"nines/internal/measurement/shard"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -54,7 +53,7 @@ func (c *Threshold) evaluate(trials, baseline []*analysis.Summary) (all []Result
 }
 
 func isOneImport(trials []*analysis.Summary) bool {
-	return len(trials) == 1 && trialkind.Of(&trials[0].Facts).IsImported()
+	return len(trials) == 1 && results.KindOf(&trials[0].Facts).IsImported()
 }
 
 // orNoMatch returns the results or, if there are none, one that says why.

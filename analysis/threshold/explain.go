@@ -14,10 +14,9 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/checkname"
 	"nines/internal/measurement/outage"
 	"nines/internal/measurement/shard"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 func (c *Threshold) show(x float64) string {
@@ -114,7 +113,7 @@ func (c *Threshold) whyImprecise(x metric.Sample, from ...sample) string {
 // howToDetectShorter returns the advice for a bound below the floor of some samples.
 func howToDetectShorter(samples []sample) string {
 	for _, s := range samples {
-		switch kind := trialkind.Of(&s.trial.Facts); {
+		switch kind := results.KindOf(&s.trial.Facts); {
 		case kind.HasFixedMinOutage():
 			return "raise the bound or the probe rate, or pass a lower --least to nines watch"
 		case kind.OutagesFromWorkload():
@@ -131,7 +130,7 @@ func becauseOf(samples []sample) string {
 	var doubt string
 	for _, s := range samples {
 		if s.Noise != nil && s.Doubt != metric.Omitted {
-			return fmt.Sprintf(", because of noise (%s); it needs a repeat on a quieter machine, or a wider margin", checkname.Flaw(s.Noise.Checks[0]))
+			return fmt.Sprintf(", because of noise (%s); it needs a repeat on a quieter machine, or a wider margin", results.CheckFlaw(s.Noise.Checks[0]))
 		}
 		doubt = cmp.Or(doubt, s.Doubt)
 	}

@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // checkMeasured returns an error if the planned trial will not measure the term's metric.
@@ -70,7 +70,7 @@ type requirement struct {
 
 func (p *PlannedTrial) loadRequirements() []requirement {
 	f := &p.Facts
-	kind := trialkind.Of(f)
+	kind := results.KindOf(f)
 	command := "run"
 	writeOnce := "probes write each key once: set probes.once to true (--set probes.once=true)"
 	if p.Marks {
@@ -101,7 +101,7 @@ func (p *PlannedTrial) systemRequirements() []requirement {
 	if f.Adapter == "" {
 		return nil
 	}
-	kind := trialkind.Of(f)
+	kind := results.KindOf(f)
 	// The shards and the guarantees of an existing cluster are known only after connecting to it.
 	existing := kind.OnExistingCluster() || kind.IsWatch()
 	mayBeSharded := existing || f.Guarantees.Partitioned || len(f.Shards) > 0

@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // changes are the differences between the samples of two runs that had the same seed. Failover times vary so much
@@ -48,7 +48,7 @@ func (c *Threshold) paired(g, other side) (ours, theirs []bounded.Value) {
 func (g side) bySeed() map[uint64][]bounded.Value {
 	all := map[uint64][]bounded.Value{}
 	for i, x := range g.known.Samples {
-		if f := &g.samples[i].trial.Facts; trialkind.Of(f).HasScenario() {
+		if f := &g.samples[i].trial.Facts; results.KindOf(f).HasScenario() {
 			all[f.Seed] = append(all[f.Seed], x.ForComparison())
 		}
 	}
@@ -113,7 +113,7 @@ func (c *Threshold) samplesToDecide(change bounded.Value, i stats.Interval, n in
 func repeatsFor(samples float64, sides ...*group) string {
 	var repeats float64
 	for _, g := range sides {
-		if !trialkind.Of(&g.trials[0].Facts).HasScenario() {
+		if !results.KindOf(&g.trials[0].Facts).HasScenario() {
 			return humanize.Count(int(samples), g.samples[0].noun())
 		}
 		repeats = max(repeats, math.Ceil(samples*float64(view.CountTrials(g.trials))/float64(g.usable())))

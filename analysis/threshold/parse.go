@@ -10,8 +10,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
-	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/base/suggest"
 )
 
 // baseline is the keyword for the left side's value in the baseline run.
@@ -219,7 +219,7 @@ func parseWords(id metric.ID, text string) (words []string, err error) {
 	for part := range strings.SplitSeq(strings.ReplaceAll(text, " or ", ","), ",") {
 		word := strings.Join(strings.Fields(part), " ")
 		if !slices.Contains(known, word) {
-			return nil, bench.UnknownName(string(id), word, known)
+			return nil, suggest.Unknown(string(id), word, known)
 		}
 		words = append(words, word)
 	}

@@ -14,7 +14,6 @@ import (
 	"nines/analysis/internal/view"
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/machinekind"
 	"nines/results"
 )
 
@@ -43,7 +42,7 @@ func (c *Threshold) unequalMachines(from []*group) string {
 	for _, g := range from {
 		trials = append(trials, view.FactsOf(g.trials)...)
 	}
-	if kinds := machinekind.Unequal(trials); kinds != "" {
+	if kinds := results.UnequalMachines(trials); kinds != "" {
 		return "; measured on unequal machines (" + kinds + ")"
 	}
 	return ""

@@ -13,7 +13,6 @@ import (
 	"nines/bench"
 	"nines/internal/measurement/outage"
 	"nines/internal/measurement/shard"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -58,7 +57,7 @@ func (c *Threshold) checkResolution(trials []PlannedTrial) error {
 	}
 	for i := range trials {
 		f := &trials[i].Facts
-		if !trialkind.Of(f).HasFixedMinOutage() {
+		if !results.KindOf(f).HasFixedMinOutage() {
 			continue
 		}
 		schedule := shard.Schedule(f)

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/internal/base/shellword"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 
@@ -12,7 +12,7 @@ import (
 // threshold. trials is nil if they are not known yet.
 func (c *Threshold) Warnings(trials []PlannedTrial) (all []string) {
 	if meant := c.inverse(); meant != "" {
-		all = append(all, "states what must HOLD: the command passes if it is true, and fails if it is false. To fail when it is true, use: --threshold "+shellword.Quote(meant))
+		all = append(all, "states what must HOLD: the command passes if it is true, and fails if it is false. To fail when it is true, use: --threshold "+humanize.ShellWord(meant))
 	}
 	if err := c.checkResolution(trials); err != nil {
 		all = append(all, "cannot pass: "+err.Error())

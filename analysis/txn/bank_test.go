@@ -8,7 +8,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/internal/test/testenv"
 )
 
@@ -59,7 +58,7 @@ func TestBank(t *testing.T) {
 			if got.Verdict != c.want {
 				t.Errorf("%s: %s, want %s", got.Verdict, got.Why, c.want)
 			}
-			messagetest.Check(t, messages, c.name, got.Why, c.values)
+			golden.Check(t, messages, c.name, got.Why, c.values)
 		})
 	}
 	parts := banking(filled(2), at(0, 9, 1, add(0, -10, 100), add(1, 10, 100)), at(80, 81, 1, read(1, 100)), at(90, 91, 1, read(0, 90)))
@@ -68,7 +67,7 @@ func TestBank(t *testing.T) {
 	if got.Verdict != Illegal {
 		t.Errorf("in parts: %s: %s", got.Verdict, got.Why)
 	}
-	messagetest.Check(t, messages, "half a transfer, read back in parts", got.Why, "190")
+	golden.Check(t, messages, "half a transfer, read back in parts", got.Why, "190")
 }
 
 // A correct bank is never rejected, and every observed corruption is found.
@@ -279,7 +278,7 @@ func TestOneFate(t *testing.T) {
 		if got.Verdict != c.want {
 			t.Errorf("%s: %s, want %s", got.Verdict, got.Why, c.want)
 		}
-		messagetest.Check(t, messages, c.name, got.Why, c.values)
+		golden.Check(t, messages, c.name, got.Why, c.values)
 		if c.want != Illegal {
 			continue
 		}
@@ -353,6 +352,6 @@ func TestDurable(t *testing.T) {
 		if got.Verdict != c.want {
 			t.Errorf("%s: %s: %s, want %s", c.name, got.Verdict, got.Why, c.want)
 		}
-		messagetest.Check(t, messages, c.name, got.Why, c.values)
+		golden.Check(t, messages, c.name, got.Why, c.values)
 	}
 }

@@ -9,7 +9,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // A do is one transaction of a handwritten history: its times, session and micro-operations.
@@ -110,7 +109,7 @@ func TestAnomalies(t *testing.T) {
 			if got.Verdict != Illegal || got.Anomalies[0].Name != c.name {
 				t.Fatalf("%s: %s\n%+v", got.Verdict, got.Why, got.Anomalies)
 			}
-			messagetest.Check(t, messages, path.Base(t.Name()), got.Why, c.values)
+			golden.Check(t, messages, path.Base(t.Name()), got.Why, c.values)
 			weak := Check(context.Background(), c.st.samples, c.st.records, Options{Level: Serializable})
 			if timed := baseName(c.name) != c.name; timed != (weak.Verdict == OK) {
 				t.Errorf("as serializable: %s %s", weak.Verdict, weak.Why)

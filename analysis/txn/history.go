@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 )
 
 // A history holds the transactions of a trial. They are numbered in send order, so that smaller numbers
@@ -182,7 +181,7 @@ func (h *history) useKeys(o *op) (why string) {
 func (h *history) addPlain() {
 	for i := range h.samples {
 		s := &h.samples[i]
-		if s.Kind < bench.Read || s.Kind > bench.CAS || s.Outcome == bench.Dropped || recordvalues.IsMismatch(s) {
+		if s.Kind < bench.Read || s.Kind > bench.CAS || s.Outcome == bench.Dropped || bench.IsMismatch(s) {
 			continue
 		}
 		k := h.keyOf.find(s.Key, 0)

@@ -8,7 +8,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 var three = []string{"n1", "n2", "n3"}
@@ -206,7 +205,7 @@ func TestPickersErrors(t *testing.T) {
 	messages := golden.Open(t)
 	p, _ := Parse("pinned(n4)")
 	_, err := p.Balance(Config{Nodes: three})
-	messagetest.Error(t, messages, "pinned to a missing node", err, "n1 n2 n3")
+	golden.Error(t, messages, "pinned to a missing node", err, "n1 n2 n3")
 	p, _ = Parse("leader")
 	if _, err := p.Balance(Config{Nodes: three}); err == nil {
 		t.Error("leader without anyone who knows it is accepted")

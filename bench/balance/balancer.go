@@ -9,6 +9,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/eventloop"
+	"nines/internal/base/suggest"
 )
 
 // Config describes the cluster to which a [Policy] is applied.
@@ -112,7 +113,7 @@ func (b *Balancer) Dialer() bench.Dialer {
 func (b *Balancer) Dial(_ context.Context, node string, id uint64) (bench.Client, error) {
 	home := slices.Index(b.nodes, node)
 	if home < 0 {
-		return nil, fmt.Errorf("balance %v: %w", b.policy, bench.UnknownName("node", node, b.nodes))
+		return nil, fmt.Errorf("balance %v: %w", b.policy, suggest.Unknown("node", node, b.nodes))
 	}
 	c := &client{Balancer: b, home: home, sessions: make([]session, len(b.nodes)), rng: rand.New(rand.NewPCG(b.seed, id))}
 	c.sessions[home].id = id

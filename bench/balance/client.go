@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/access"
 	"nines/internal/base/eventloop"
 )
 
@@ -90,7 +89,7 @@ func (c *client) finalError(err error) error {
 		return err
 	}
 	for i := range c.repeated {
-		if a := &c.repeated[i]; access.Writes(&a.Op) && bench.OutcomeOf(a.Err) == bench.Unknown {
+		if a := &c.repeated[i]; bench.OpWrites(&a.Op) && bench.OutcomeOf(a.Err) == bench.Unknown {
 			return a.Err
 		}
 	}

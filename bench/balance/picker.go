@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 // pickers returns a function that creates the picker of stream or session i. Random choices are
@@ -19,7 +20,7 @@ func (p Policy) pickers(nodes []string, seed uint64, leads func() int, load outs
 	for _, w := range p.weights {
 		i := slices.Index(nodes, w.node)
 		if i < 0 {
-			return nil, fmt.Errorf("balance %v: %w", p, bench.UnknownName("node", w.node, nodes))
+			return nil, fmt.Errorf("balance %v: %w", p, suggest.Unknown("node", w.node, nodes))
 		}
 		table[i] = uint64(w.n)
 	}

@@ -42,7 +42,7 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 // A Policy determines how nodes are chosen. The zero value is round-robin. Use [Parse] to create others.
@@ -96,7 +96,7 @@ func parseKind(text string) (Policy, error) {
 	name = strings.TrimSpace(name)
 	i := slices.Index(kindNames(), name)
 	if i < 0 {
-		return Policy{}, bench.UnknownName("policy", name, kindNames())
+		return Policy{}, suggest.Unknown("policy", name, kindNames())
 	}
 	p := Policy{kind: kind(i)}
 	takesList := p.kind == pinned || p.kind == weighted

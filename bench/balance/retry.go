@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/access"
 )
 
 // Retry configures retries. By default, only reads and operations that definitely had no effect are retried. A write
@@ -76,7 +75,7 @@ func (r *Retry) allows(op *bench.Op, err error) bool {
 	case op.Kind == bench.Read, bench.OutcomeOf(err) == bench.Rejected, r.AllWrites:
 		return true
 	}
-	return r.AddsWork() && !access.Writes(op) // a transaction that may have run can only be repeated under a new ID
+	return r.AddsWork() && !bench.OpWrites(op) // a transaction that may have run can only be repeated under a new ID
 }
 
 // pause returns the backoff before retry n, counted from 1. It is uniform up to a bound that doubles

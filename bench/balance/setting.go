@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/bench"
 	"nines/internal/base/quantity"
+	"nines/internal/base/suggest"
 )
 
 // A setting is one name=value pair of a policy modifier, such as tries=3 in retry(tries=3).
@@ -43,7 +43,7 @@ func (p *Policy) add(text string) error {
 		h := defaultHedge()
 		twice, p.hedge, settings = p.hedge != nil, &h, h.settings()
 	default:
-		return bench.UnknownName("addition", name, []string{additions[0].Name, additions[1].Name, additions[2].Name})
+		return suggest.Unknown("addition", name, []string{additions[0].Name, additions[1].Name, additions[2].Name})
 	}
 	if twice {
 		return fmt.Errorf("%s is given twice", name)
@@ -93,7 +93,7 @@ func settingNamed(name string, settings []setting) (setting, error) {
 		}
 		names = append(names, s.name)
 	}
-	return setting{}, bench.UnknownName("setting", name, names)
+	return setting{}, suggest.Unknown("setting", name, names)
 }
 
 // formatSettings is the inverse of readSettings. It omits settings that have their default value.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters/controls"
-	"nines/internal/test/messagetest"
+	"nines/internal/run/protocols"
+	"nines/internal/test/golden"
 )
 
 // A recordingT keeps the failures of a test.
@@ -21,8 +21,8 @@ func (r *recordingT) Error(args ...any) { r.failures = append(r.failures, fmt.Sp
 func TestExplore(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	t.Chdir(t.TempDir())
-	all := controls.All()
-	control := all[slices.IndexFunc(all, func(c controls.Control) bool { return c.Name == "broken-reads" })]
+	all := protocols.Controls()
+	control := all[slices.IndexFunc(all, func(c protocols.Control) bool { return c.Name == "broken-reads" })]
 	r := &recordingT{T: t}
 	Explore(r, "systems: [broken, right]\nnodes: 3", Search{Trials: 8, Faults: []string{"isolate"}},
 		System{Name: "broken", Open: control.Open(true)}, System{Name: "right", Open: control.Open(false)})
@@ -30,5 +30,5 @@ func TestExplore(t *testing.T) {
 		t.Fatalf("want a finding of the broken system with its scenario, and no other failure: %q", r.failures)
 	}
 	headline, _, _ := strings.Cut(r.failures[0], "\n")
-	messagetest.Values(t, headline, "broken 1")
+	golden.Values(t, headline, "broken 1")
 }

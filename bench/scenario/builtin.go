@@ -13,7 +13,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/bench"
+	"nines/internal/base/suggest"
 	source "nines/internal/base/text"
 )
 
@@ -117,5 +117,5 @@ func Open(arg string) (file string, data []byte, err error) {
 			names = append(names, l.Family)
 		}
 	}
-	return "", nil, fmt.Errorf("no such file, and %w", bench.UnknownName("scenario", arg, names))
+	return "", nil, fmt.Errorf("no such file, and %w", suggest.Unknown("scenario", arg, names))
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"nines/internal/base/recordvalues"
 	"nines/internal/test/testenv"
+	"nines/results"
 )
 
 // Each field is left out, stated with its default, or changed. Only the last may be reported, also after a record.
@@ -57,7 +57,7 @@ func TestChangedFields(t *testing.T) {
 }
 
 func TestChangedFromADerivedDefault(t *testing.T) {
-	for text, want := range map[string][]recordvalues.ChangedField{
+	for text, want := range map[string][]results.ChangedField{
 		"workload: {name: register}": {{Path: "workload.name", Value: "register", Default: "ycsb-a"}},
 		"workload: {name: register, keys: 1000}": {
 			{Path: "workload.name", Value: "register", Default: "ycsb-a"}, {Path: "workload.keys", Value: "1000", Default: "1"},

@@ -8,11 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
-	"nines/internal/load/ownfiles"
+	"nines/internal/base/suggest"
 )
 
 // complete fills in the defaults that depend on other fields. fields are bound to s.
@@ -360,12 +359,12 @@ func (d *decoder) checkSystemSupports(e *SystemEntry, on *HostEntry, settings ma
 		return d.noPoint(point)
 	}
 	ownFiles := e.Declaration != nil && e.Declaration.OwnFiles
-	if err := cmp.Or(ownfiles.Refusal(ownFiles, f.Needs()), on.unsupported(e.Caps, f)); err != nil {
+	if err := cmp.Or(chaos.OwnFilesRefusal(ownFiles, f.Needs()), on.unsupported(e.Caps, f)); err != nil {
 		return err
 	}
 	for _, name := range chaos.ProcessesOf(f) {
 		if !slices.Contains(e.Processes, name) {
-			return bench.UnknownName("process", name, e.Processes)
+			return suggest.Unknown("process", name, e.Processes)
 		}
 	}
 	return nil

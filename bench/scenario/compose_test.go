@@ -6,7 +6,6 @@ import (
 
 	"nines/chaos"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // A sequence needs a system that supports all its parts, and a choice one that supports some. Membership
@@ -39,7 +38,7 @@ func TestComposedFaults(t *testing.T) {
 	} {
 		file := fmt.Sprintf("systems: %s\nhost: %s\nnodes: 3\nduration: 30s\nfaults:\n  - {at: 5s, for: 4s, fault: %q}\n", c.systems, c.host, c.fault)
 		_, err := Parse("f.yaml", []byte(file), cat)
-		messagetest.ErrorIf(t, messages, fmt.Sprintf("%s of %s on %s", c.fault, c.systems, c.host), err, c.refused)
+		golden.ErrorIf(t, messages, fmt.Sprintf("%s of %s on %s", c.fault, c.systems, c.host), err, c.refused)
 	}
 }
 
@@ -47,5 +46,5 @@ func TestComposedFaults(t *testing.T) {
 func TestSequenceWithoutQuotes(t *testing.T) {
 	messages := golden.Open(t)
 	_, err := Parse("f.yaml", []byte("systems: [etcdraft]\nnodes: 3\nduration: 30s\nfaults: [{at: 5s, for: 4s, fault: kill(n1), kill(n2)}]\n"), fakeCatalog())
-	messagetest.Error(t, messages, "error", err, "f.yaml:4:35")
+	golden.Error(t, messages, "error", err, "f.yaml:4:35")
 }

@@ -3,9 +3,8 @@ package scenario
 import (
 	"time"
 
+	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/faultkind"
-	"nines/internal/load/cpufault"
 )
 
 // CPU is the CPU time that the nodes get, and what their work costs in virtual time. The zero value sets no limit, and
@@ -52,7 +51,7 @@ func cpuFields(c *CPU) []field {
 		about: "CPU quota of every node for the whole trial, in CPUs, such as `0.5`. The fault `throttle` can lower it " +
 			"for a time.",
 		otherNames: "quota cpus cores limits",
-		codec:      unlessZero(&c.Limit, number(&c.Limit, bounds{faultkind.MinQuota, faultkind.MaxQuota})),
+		codec:      unlessZero(&c.Limit, number(&c.Limit, bounds{bench.MinQuota, bench.MaxQuota})),
 		byDefault:  is(&c.Limit, 0).called("unlimited"),
 		condition:  true,
 	}, {
@@ -74,7 +73,7 @@ func cpuRefusal(s *Scenario, e *SystemEntry, on *HostEntry, needs chaos.Caps) er
 	if inProcess := !on.RealTime && on.Systems == nil; !inProcess {
 		return nil
 	}
-	return cpufault.Cluster{System: e.Caps, Virtual: s.Time == Virtual, Modeled: s.CPU.hasCosts()}.Refusal(needs)
+	return chaos.CPUCluster{System: e.Caps, Virtual: s.Time == Virtual, Modeled: s.CPU.hasCosts()}.Refusal(needs)
 }
 
 // checkCPULimit rejects a limit that some system would run without, because the results would state it all the same.

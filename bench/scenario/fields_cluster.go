@@ -6,7 +6,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/internal/base/quantity"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // defaultNodes is the default cluster size.
@@ -15,7 +15,7 @@ const defaultNodes = 3
 // clusterFields declare the nodes, and their hosts, clocks, links and disks. timing must precede all durations,
 // because they may use the unit T.
 func clusterFields(s *Scenario, cat *Catalog) []field {
-	transport := oneOf(&s.Transport, "transport", recordvalues.MessageTransport, recordvalues.TCPTransport)
+	transport := oneOf(&s.Transport, "transport", results.MessageTransport, results.TCPTransport)
 	return []field{{
 		name:       "nodes",
 		about:      "Number of nodes in each cluster. If it is not stated, a sharded system has its own default size.",
@@ -61,7 +61,7 @@ func clusterFields(s *Scenario, cat *Catalog) []field {
 			"they drop packets, and the link retransmits, backs off and reconnects. Real servers use their own " +
 			"connections.",
 		codec:     unlessZero(&s.Transport, transport),
-		byDefault: zeroMeans(&s.Transport, recordvalues.MessageTransport),
+		byDefault: zeroMeans(&s.Transport, results.MessageTransport),
 		condition: true,
 	}, {
 		name: "leader",

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // maxRate exceeds what any load generator can do.
@@ -80,7 +80,7 @@ func loadFields(s *Scenario) []field {
 		name:      "policy",
 		about:     "Client-side load balancing, retries and hedging. See `nines list policies`.",
 		codec:     text(&l.Policy),
-		byDefault: is(&l.Policy, recordvalues.DefaultPolicy),
+		byDefault: is(&l.Policy, results.DefaultPolicy),
 		condition: true,
 	}, {
 		name: "forward",

@@ -8,7 +8,6 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/base/suggest"
 )
@@ -51,7 +50,7 @@ func (d *decoder) unknownField(path, name string, known []string) error {
 			return fmt.Errorf("unknown %s %q: %s", what, name, hint)
 		}
 	}
-	return bench.UnknownName(what, name, known)
+	return suggest.Unknown(what, name, known)
 }
 
 // fieldHint points to the field that a name stands for, in any section. It returns "" if there is none.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/faultkind"
 	"nines/internal/base/humanize"
 )
 
@@ -32,7 +32,7 @@ func (d *decoder) checkHolderFaults(s *Scenario, path string, step *chaos.Step) 
 // checkRecoverOfHolder checks that an episode outlasts the lease of a crashed holder, which its restart does not release.
 // detection is the time that it then takes to see the recovery.
 func (d *decoder) checkRecoverOfHolder(s *Scenario, path string, step *chaos.Step, detection time.Duration) {
-	crashes := step.Episodes > 0 && step.Fault != nil && slices.Contains(chaos.KindsOf(step.Fault), faultkind.CrashHolder)
+	crashes := step.Episodes > 0 && step.Fault != nil && slices.Contains(chaos.KindsOf(step.Fault), bench.KindCrashHolder)
 	least := s.Workload.Lease + detection - step.For
 	if crashes && step.Recover < least && d.ok(path, "workload.lease") {
 		d.failf(path, "%s is too short for a new holder, because the lease of %s outlasts a crash of %s: want %s or more, or a longer for",

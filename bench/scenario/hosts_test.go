@@ -6,7 +6,6 @@ import (
 
 	"nines/chaos"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // A list of machines is required on hosts that need one, and rejected elsewhere.
@@ -24,7 +23,7 @@ func TestHosts(t *testing.T) {
 		"{systems: etcdraft, host: fleet, hosts: [a, b, -oBad=x]}": true,
 	} {
 		s, err := Parse("test.yaml", []byte(text), cat)
-		messagetest.ErrorIf(t, messages, text, err, refused)
+		golden.ErrorIf(t, messages, text, err, refused)
 		if err != nil {
 			continue
 		}

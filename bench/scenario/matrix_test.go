@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func TestMatrix(t *testing.T) {
@@ -73,7 +72,7 @@ func TestMatrixUnderOverrides(t *testing.T) {
 			""},
 	} {
 		s, err := Parse("f.yaml", []byte("systems: etcdraft\n"+faults+"matrix: "+c.matrix), fakeCatalog(), c.sets...)
-		messagetest.ErrorIf(t, messages, fmt.Sprint(c.matrix, " with ", c.sets), err, c.want == "")
+		golden.ErrorIf(t, messages, fmt.Sprint(c.matrix, " with ", c.sets), err, c.want == "")
 		if err != nil {
 			continue
 		}
@@ -110,7 +109,7 @@ func TestUnsupportedFaults(t *testing.T) {
 		{"matrix: {'faults[0].fault': [isolate(leader), isolate(n9)]}\nfaults: [{at: 1s, for: 1s, fault: isolate(leader)}]", true},
 	} {
 		s, err := Parse("f.yaml", []byte("systems: etcdraft\nhost: process\nnodes: 3\n"+c.faults), fakeCatalog())
-		messagetest.ErrorIf(t, messages, c.faults, err, c.refused)
+		golden.ErrorIf(t, messages, c.faults, err, c.refused)
 		if err == nil && len(s.Matrix) > 0 && len(s.Cells()) != 2 {
 			t.Errorf("%s: %d cells", c.faults, len(s.Cells()))
 		}

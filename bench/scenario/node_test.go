@@ -7,7 +7,6 @@ import (
 
 	"nines/internal/base/tree"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // An embedded scenario parses like a separate file, and its errors have the lines of the enclosing file.
@@ -41,5 +40,5 @@ func TestParseNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = ParseNode("all.yaml", root.Content[3], fakeCatalog())
-	messagetest.Error(t, messages, "a typo", err, "all.yaml:5:10 rte")
+	golden.Error(t, messages, "a typo", err, "all.yaml:5:10 rte")
 }

@@ -9,8 +9,8 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/labelname"
 	"nines/internal/base/tree"
+	"nines/results"
 )
 
 // Parse parses and validates a scenario. The file name appears in errors, and is the default name of the
@@ -188,7 +188,7 @@ func nameFrom(file string) string {
 	base := filepath.Base(file)
 	base = strings.TrimSuffix(base, filepath.Ext(base))
 	name := strings.Map(func(r rune) rune {
-		if strings.ContainsRune(labelname.Chars, r) {
+		if strings.ContainsRune(results.LabelChars, r) {
 			return r
 		}
 		return '-'

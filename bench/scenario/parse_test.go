@@ -11,9 +11,8 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/base/labelname"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
+	"nines/results"
 )
 
 // reparse writes a scenario and reads it again.
@@ -232,7 +231,7 @@ func TestOpen(t *testing.T) {
 	_, _, err := Open(dir + "/")
 	messages.Error(t, "a directory", err)
 	_, _, err = Open("quikstart")
-	messagetest.Error(t, messages, "a typo", err, "quickstart")
+	golden.Error(t, messages, "a typo", err, "quickstart")
 }
 
 func TestNameFrom(t *testing.T) {
@@ -241,7 +240,7 @@ func TestNameFrom(t *testing.T) {
 		strings.Repeat("x", 300): strings.Repeat("x", 100),
 	} {
 		got := nameFrom(file)
-		if got != want || !labelname.Valid(got) {
+		if got != want || !results.ValidLabel(got) {
 			t.Errorf("nameFrom(%q) = %q, want %q", file, got, want)
 		}
 	}

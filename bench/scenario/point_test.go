@@ -6,7 +6,6 @@ import (
 
 	"nines/chaos"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // A fault at a failpoint is rejected if no system has the failpoint. If some have it, the fault is n/a
@@ -37,6 +36,6 @@ func TestPointsOfSystems(t *testing.T) {
 	} {
 		file := fmt.Sprintf("systems: %s\nhost: %s\nnodes: 3\nduration: 30s\nfaults: [{at: 5s, for: 4s, fault: %q}]\n", c.systems, c.host, c.fault)
 		_, err := Parse("f.yaml", []byte(file), cat)
-		messagetest.ErrorIf(t, messages, fmt.Sprintf("%s of %s on %s", c.fault, c.systems, c.host), err, c.refused)
+		golden.ErrorIf(t, messages, fmt.Sprintf("%s of %s on %s", c.fault, c.systems, c.host), err, c.refused)
 	}
 }

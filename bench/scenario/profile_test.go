@@ -9,7 +9,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // Each shape yields its profile, from absolute rates and from fractions of a knee. The limit of
@@ -67,7 +66,7 @@ func TestScheduleErrorsNameTheSchedule(t *testing.T) {
 		"schedule: [{at: 0s, rate: 60% of knee}]":            "load.schedule",
 	} {
 		_, err := Parse("f.yaml", []byte("systems: etcdraft\nload: {"+load+"}"), fakeCatalog())
-		messagetest.Error(t, messages, load, err, mentions)
+		golden.Error(t, messages, load, err, mentions)
 		if strings.Contains(fmt.Sprint(err), "\n") {
 			t.Errorf("%s: %v; want one error", load, err)
 		}

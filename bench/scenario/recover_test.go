@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // Detecting recovery takes five buckets that start up to one bucket after healing, plus the deadline of
@@ -28,6 +27,6 @@ func TestMinRecover(t *testing.T) {
 		}
 		_, err := Parse("case.yaml", []byte(text+c.below+"}]\n"), fakeCatalog())
 		least, _ := time.ParseDuration(c.least)
-		messagetest.Error(t, messages, c.text, err, fmt.Sprint("faults[0].recover ", c.below, " ", least))
+		golden.Error(t, messages, c.text, err, fmt.Sprint("faults[0].recover ", c.below, " ", least))
 	}
 }

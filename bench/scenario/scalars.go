@@ -9,11 +9,11 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/humanize"
-	"nines/internal/base/labelname"
 	"nines/internal/base/quantity"
+	"nines/internal/base/suggest"
+	"nines/results"
 )
 
 // value is the codec for a scalar. parse validates and stores a text, and print writes it back.
@@ -41,7 +41,7 @@ func text(p *string) codec {
 // label is the codec for a name that is safe as a directory name.
 func label(p *string) codec {
 	return value("a name", func(s string) error {
-		if !labelname.Valid(s) {
+		if !results.ValidLabel(s) {
 			return fmt.Errorf("%q: want up to 100 letters, digits and . _ -, beginning with a letter or digit", s)
 		}
 		*p = s
@@ -63,7 +63,7 @@ func oneOf[T ~string](p *T, what string, known ...T) codec {
 				return nil
 			}
 		}
-		return bench.UnknownName(what, s, names)
+		return suggest.Unknown(what, s, names)
 	}, func() *yaml.Node { return textNode(string(*p)) }).
 		describedAs("one of "+strings.Join(names, ", "), keywords{"enum": enum})
 }

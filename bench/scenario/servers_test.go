@@ -9,7 +9,6 @@ import (
 
 	"nines/chaos"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/results"
 )
 
@@ -78,7 +77,7 @@ func TestShardTargets(t *testing.T) {
 func TestHostWithLimitedSystems(t *testing.T) {
 	messages := golden.Open(t)
 	_, err := Parse("f.yaml", []byte("{systems: [broken-vote, etcdraft], host: sim}"), builtinCatalog())
-	messagetest.Error(t, messages, "error", err, "systems[1] etcdraft broken-promise")
+	golden.Error(t, messages, "error", err, "systems[1] etcdraft broken-promise")
 }
 
 // A real server runs on its own host instead of the general-purpose one, supports that host's faults,
@@ -97,7 +96,7 @@ func TestRealServer(t *testing.T) {
 		"{systems: [etcdraft], host: cell}":                                             true,
 	} {
 		_, err := Parse("f.yaml", []byte(text), builtinCatalog())
-		messagetest.ErrorIf(t, messages, text, err, refused)
+		golden.ErrorIf(t, messages, text, err, refused)
 	}
 }
 

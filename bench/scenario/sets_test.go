@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // A scenario's overrides recreate it from any scenario with the same systems.
@@ -49,7 +48,7 @@ func TestSetWithoutBrackets(t *testing.T) {
 		t.Errorf("%+v, %v", s, err)
 	}
 	_, err = Parse("f.yaml", []byte("systems: single"), fakeCatalog(), Set{"systems", "etcdraft, single"})
-	messagetest.Error(t, messages, "a list", err, "systems[0]")
+	golden.Error(t, messages, "a list", err, "systems[0]")
 }
 
 func TestSetSelectsSystemsByLabel(t *testing.T) {

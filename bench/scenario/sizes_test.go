@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // A system runs only at the cluster sizes that it lists, and is validated only for those.
@@ -69,8 +68,8 @@ func TestTooManyNodes(t *testing.T) {
 		{"systems: [{system: etcdraft, nodes: [0]}]", "f.yaml:1:38 systems[0].nodes[0]"},
 	} {
 		_, err := Parse("f.yaml", []byte(c.file), fakeCatalog())
-		messagetest.ErrorIf(t, messages, c.file, err, c.mentions != "")
-		messagetest.Values(t, fmt.Sprint(err), c.mentions)
+		golden.ErrorIf(t, messages, c.file, err, c.mentions != "")
+		golden.Values(t, fmt.Sprint(err), c.mentions)
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/chaos"
-	"nines/internal/test/messagetest"
+	"nines/internal/test/golden"
 )
 
 // The built-in storm scenario has every kind of fault, apart from those that its description names. at(P, F) needs
@@ -21,7 +21,7 @@ func TestStormHasEveryFault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	messagetest.Values(t, s.Description, "host-down corrupt pause throttle at run mark Kubernetes") // the faults that it lacks
+	golden.Values(t, s.Description, "host-down corrupt pause throttle at run mark Kubernetes") // the faults that it lacks
 	var has []string
 	for _, step := range s.Faults {
 		for _, m := range regexp.MustCompile(`([a-z-]+)\(`).FindAllStringSubmatch(step.Fault.String(), -1) {

@@ -10,14 +10,14 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/recordvalues"
 	textfile "nines/internal/base/text"
+	"nines/results"
 )
 
 // IsSystemFile reports whether the name of a system is the path of a system file, or stands for the one that
 // the flag --maelstrom generates.
 func IsSystemFile(name string) bool {
-	_, generated := recordvalues.MaelstromCommand(name)
+	_, generated := results.MaelstromCommand(name)
 	return generated || strings.ContainsAny(name, `/\`) || slices.Contains([]string{".yaml", ".yml"}, strings.ToLower(filepath.Ext(name)))
 }
 
@@ -27,7 +27,7 @@ func IsSystemFile(name string) bool {
 func (d *decoder) systemFile(path string, y *System, file, definition *yaml.Node) *SystemEntry {
 	shown := d.resolvePath(file)
 	absolute, err := filepath.Abs(shown)
-	if _, generated := recordvalues.MaelstromCommand(file.Value); generated {
+	if _, generated := results.MaelstromCommand(file.Value); generated {
 		shown, absolute = file.Value, file.Value
 	}
 	var data []byte

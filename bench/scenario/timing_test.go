@@ -7,7 +7,6 @@ import (
 
 	"nines/internal/base/humanize"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 const ms = time.Millisecond
@@ -133,6 +132,6 @@ func TestTimeoutsOfSystems(t *testing.T) {
 		{"systems: [etcdraft, {system: own, ttl: 30s, nodes: [5]}]\nduration: 20T", false},
 	} {
 		_, err := Parse("f.yaml", []byte(c.file), cat)
-		messagetest.ErrorIf(t, messages, c.file, err, c.refused)
+		golden.ErrorIf(t, messages, c.file, err, c.refused)
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"nines/chaos"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // txnCatalog has systems with and without transactions.
@@ -109,7 +108,7 @@ func TestTransactionErrors(t *testing.T) {
 		{"etcdraft", "{name: lock, lease: 5}", true},
 	} {
 		_, err := Parse("f.yaml", []byte(fmt.Sprintf("systems: %s\nworkload: %s\n", c.systems, c.workload)), txnCatalog())
-		messagetest.ErrorIf(t, messages, c.workload+" on "+c.systems, err, c.refused)
+		golden.ErrorIf(t, messages, c.workload+" on "+c.systems, err, c.refused)
 	}
 }
 
@@ -125,7 +124,7 @@ func TestSettingsOnNodes(t *testing.T) {
 	}})
 	for text, refused := range map[string]bool{"nodes: 5": false, "nodes: 3": true, "nodes: 0": true} {
 		_, err := Parse("f.yaml", []byte("systems: quorums\n"+text), cat)
-		messagetest.ErrorIf(t, messages, text, err, refused)
+		golden.ErrorIf(t, messages, text, err, refused)
 		if strings.Contains(fmt.Sprint(err), "\n") {
 			t.Errorf("%s: %v; want one error", text, err)
 		}

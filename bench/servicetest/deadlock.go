@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/stacks"
+	"nines/results"
 )
 
 // processLabel is the profiler label that the goroutines of a process inherit. Its value is the process's directory.
@@ -116,7 +116,7 @@ func findDeadlock(look look, canceled <-chan struct{}) error {
 	for _, g := range suspects {
 		if g.Stalled {
 			const format = "deadlock: a goroutine of a node has waited for a mutex for a minute, without faults or load\n\n%s"
-			return recordvalues.Deadlocked.Mark(fmt.Errorf(format, stacks.WithHolders(g, stacks.InBubble(all, ""))))
+			return results.Deadlocked.Mark(fmt.Errorf(format, stacks.WithHolders(g, stacks.InBubble(all, ""))))
 		}
 	}
 	return nil
@@ -134,7 +134,7 @@ func checkNotAbandoned(all, waiters []stacks.Goroutine) error {
 		if abandoned[g.Mutex()] {
 			const format = "the mutex at %s is shared with a trial whose virtual time stuck, and which still holds it: " +
 				"create the mutex in Start, or add `time: real` to the scenario"
-			return recordvalues.Unavailable.Mark(fmt.Errorf(format, g.Site()))
+			return results.Unavailable.Mark(fmt.Errorf(format, g.Site()))
 		}
 	}
 	return nil

@@ -11,8 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/stacks"
+	"nines/results"
 )
 
 func TestOnlyAnUnbrokenWaitIsADeadlock(t *testing.T) {
@@ -23,12 +23,12 @@ func TestOnlyAnUnbrokenWaitIsADeadlock(t *testing.T) {
 		waits  time.Duration
 		runs   bool // between two looks
 		others []stacks.Goroutine
-		want   recordvalues.Failure
+		want   results.Failure
 	}{
 		"slow holder":           {waits: 50 * time.Second},
 		"busy mutex":            {waits: time.Hour, runs: true},
-		"deadlock":              {waits: time.Hour, want: recordvalues.Deadlocked},
-		"held by a stuck trial": {waits: time.Hour, others: []stacks.Goroutine{abandoned}, want: recordvalues.Unavailable},
+		"deadlock":              {waits: time.Hour, want: results.Deadlocked},
+		"held by a stuck trial": {waits: time.Hour, others: []stacks.Goroutine{abandoned}, want: results.Unavailable},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
@@ -39,7 +39,7 @@ func TestOnlyAnUnbrokenWaitIsADeadlock(t *testing.T) {
 				waiter.Stalled = !c.runs && time.Since(began) >= time.Minute
 				return c.others, []stacks.Goroutine{waiter}
 			}, nil)
-			if recordvalues.FailureOf(err) != c.want {
+			if results.FailureOf(err) != c.want {
 				t.Errorf("%s: %v, want %q", name, err, c.want)
 			}
 		})

@@ -11,7 +11,6 @@ import (
 	"nines/bench"
 	"nines/bench/servicetest/internal/memnet"
 	"nines/chaos"
-	"nines/internal/base/padding"
 )
 
 // keyPrefix precedes the 16 hexadecimal digits of a key.
@@ -21,7 +20,7 @@ const keyPrefix = "key-"
 const idDigits = 16
 
 func encodeValue(id uint64, size uint32) string {
-	return string(padding.AppendText(fmt.Appendf(nil, "%0*x", idDigits, id), id, int(size)-idDigits))
+	return string(bench.AppendTextPadding(fmt.Appendf(nil, "%0*x", idDigits, id), id, int(size)-idDigits))
 }
 
 func decodeValue(text string) uint64 {
@@ -32,7 +31,7 @@ func decodeValue(text string) uint64 {
 		return bench.CorruptValue
 	}
 	id, err := strconv.ParseUint(text[:idDigits], 16, 64)
-	if err != nil || id == bench.IdleValue || !padding.ValidText(id, []byte(text[idDigits:])) {
+	if err != nil || id == bench.IdleValue || !bench.ValidTextPadding(id, []byte(text[idDigits:])) {
 		return bench.CorruptValue
 	}
 	return id

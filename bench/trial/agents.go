@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
@@ -40,7 +39,7 @@ func (t *trial) startAgents(ctx context.Context) (err error) {
 		return nil
 	}
 	if t.crew, err = t.Load.Crew(ctx); err != nil {
-		return recordvalues.LoadFailed.Mark(fmt.Errorf("load: %w", err))
+		return results.LoadFailed.Mark(fmt.Errorf("load: %w", err))
 	}
 	return nil
 }

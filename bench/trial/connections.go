@@ -8,7 +8,6 @@ import (
 	"nines/bench"
 	"nines/internal/existing/reconnect"
 	"nines/internal/existing/refusal"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -32,7 +31,7 @@ type monitored struct {
 func (t *trial) monitorConnections(ctx context.Context) (end func()) {
 	f, direct := &t.result.Facts, t.loadTarget
 	inspector, ok := direct.(bench.Inspector)
-	if !ok || !trialkind.Of(f).OnExistingCluster() {
+	if !ok || !results.KindOf(f).OnExistingCluster() {
 		return func() {}
 	}
 	const withoutProbes = 100 * time.Millisecond

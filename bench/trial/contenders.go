@@ -9,7 +9,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // Contenders are the instances of an application that compete for a lock.
@@ -30,7 +30,7 @@ func (t *trial) startContenders(ctx context.Context) (stop func(error) error, er
 	}
 	stop = func(err error) error {
 		if stopping := t.Contenders.Stop(); !errors.Is(err, bench.ErrFatal) { // that would be the same error
-			return errors.Join(err, recordvalues.LoadFailed.Mark(stopping))
+			return errors.Join(err, results.LoadFailed.Mark(stopping))
 		}
 		return err
 	}

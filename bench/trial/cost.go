@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -35,7 +33,7 @@ func (t *trial) measureCost(ctx context.Context) {
 
 // A cpuModeler is a cluster whose CPU time may be modeled.
 type cpuModeler interface {
-	ModeledCPU() []recordvalues.NodeCPU
+	ModeledCPU() []results.NodeCPU
 }
 
 // meterModel starts to measure the modeled work of the nodes. end records it in the facts.
@@ -47,7 +45,7 @@ func (t *trial) meterModel() (end func()) {
 	}
 	began, before := time.Now(), cluster.ModeledCPU()
 	return func() {
-		model := recordvalues.CPUModel{CPUCosts: f.CPUModel.CPUCosts, Period: time.Since(began)}
+		model := results.CPUModel{CPUCosts: f.CPUModel.CPUCosts, Period: time.Since(began)}
 		for i, node := range cluster.ModeledCPU() {
 			work := node.Less(before[i])
 			if isSpare := i >= len(f.Nodes); !isSpare || work.Busy > 0 {
@@ -82,7 +80,7 @@ func (t *trial) meter() (end func() (time.Duration, *results.Usage, bench.Cost))
 func (t *trial) separatesCost() bool {
 	f := &t.result.Facts
 	mixed := (f.Probe > 0 || len(t.Faults) > 0) && !f.Probing
-	ownCluster := trialkind.Of(f).StartedCluster()       // any other gets only the load that its owner agreed to
+	ownCluster := results.KindOf(f).StartedCluster()     // any other gets only the load that its owner agreed to
 	restarts := t.Load.Crew == nil && t.Consumers == nil // agents and consumers run only once
 	return mixed && ownCluster && restarts
 }
@@ -105,7 +103,7 @@ func (t *trial) measureWorkloadCost(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	measured := recordvalues.WorkloadCost{Duration: length}
+	measured := results.WorkloadCost{Duration: length}
 	var metering sync.WaitGroup
 	metering.Go(func() {
 		t.sleepUntil(ctx, counter.from)

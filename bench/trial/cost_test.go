@@ -10,7 +10,6 @@ import (
 	"nines/adapters/host/inproc"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/base/recordvalues"
 	"nines/results"
 	"nines/workloads"
 )
@@ -27,7 +26,7 @@ func costed(t *testing.T, probe time.Duration, adjust func(*trial.Config)) finis
 		c.Sources.Main = func(int) bench.Source { return onlyWrites{w.Source()} }
 		c.Facts.Duration = 4 * time.Second
 		c.Facts.Probe = probe
-		c.Facts.WorkloadCost = new(recordvalues.WorkloadCost)
+		c.Facts.WorkloadCost = new(results.WorkloadCost)
 		adjust(&c)
 		return c
 	})

@@ -8,7 +8,6 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/canceled"
 	"nines/internal/base/sleep"
 	"nines/internal/load/earlyend"
 	"nines/results"
@@ -74,10 +73,10 @@ func (t *trial) runLoadUntilDecided(ctx context.Context, load bench.Config, faul
 		}
 		t.await(ctx, t.formed)
 		sleep.For(ctx, t.EarlyEnd.Linger)
-		stop(canceled.Err)
+		stop(bench.ErrCanceled)
 	})
 	stats, err := t.runLoad(ctx, load)
-	if errors.Is(err, canceled.Err) {
+	if errors.Is(err, bench.ErrCanceled) {
 		return stats, nil
 	}
 	return stats, err

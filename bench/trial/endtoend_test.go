@@ -21,6 +21,7 @@ import (
 	"nines/bench/balance"
 	"nines/bench/trial"
 	"nines/chaos"
+	"nines/internal/base/suggest"
 	"nines/internal/run/protocols"
 	"nines/internal/run/setup"
 	"nines/internal/test/golden"
@@ -49,7 +50,7 @@ func prepareSystem(t *testing.T, name string, settings map[string]string) setup.
 	all := protocols.All()
 	i := slices.Index(all.Names(), name)
 	if i < 0 {
-		t.Fatal(bench.UnknownName("system", name, all.Names()))
+		t.Fatal(suggest.Unknown("system", name, all.Names()))
 	}
 	prepared, err := all[i].Prepare(setup.WithDefaults(all[i].Settings, settings))
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"nines/bench"
 	"nines/internal/base/errorcount"
 	"nines/internal/existing/reconnect"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // maxCachedReasons bounds the cache of an [errorTally].
@@ -82,7 +82,7 @@ func (t *trial) countErrors(ctx context.Context, load *bench.Config) (record fun
 	f := &t.result.Facts
 	var requests, probes errorTally
 	probeClass := f.ProbeClass()
-	existing := trialkind.Of(f).OnExistingCluster()
+	existing := results.KindOf(f).OnExistingCluster()
 	load.OnError = func(s bench.Sample, err error) {
 		if existing && s.Reason() == bench.ReasonCanceled {
 			return

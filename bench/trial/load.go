@@ -6,7 +6,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/measurement/shard"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // load configures the main load and the probes. The nodes' probes are staggered evenly over the probe
@@ -67,7 +67,7 @@ func (t *trial) mainLoad(cfg *bench.Config) error {
 		return fmt.Errorf("balance: %w", err)
 	}
 	if t.Load.Arrivals != nil {
-		unqueued := t.Load.Unqueued && !trialkind.Of(f).OnExistingCluster()
+		unqueued := t.Load.Unqueued && !results.KindOf(f).OnExistingCluster()
 		cfg.Open = append(cfg.Open, bench.Open{
 			Class: bench.Main, Arrivals: t.Load.Arrivals(-f.Warmup, f.Duration),
 			Source: t.Sources.Main(0), Picker: b.Picker(0), Dialer: b.Dialer(), MaxInFlight: t.Load.MaxInFlight,

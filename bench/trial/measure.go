@@ -9,8 +9,8 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/internal/load/earlyend"
+	"nines/results"
 )
 
 // measure runs the load, the probes and the faults through the warm-up and the measured period.
@@ -79,7 +79,7 @@ func (t *trial) measure(ctx context.Context, preloaded []bench.Sample) error {
 		}
 	}
 	if err != nil {
-		err = recordvalues.LoadFailed.Mark(fmt.Errorf("load: %w", err))
+		err = results.LoadFailed.Mark(fmt.Errorf("load: %w", err))
 	}
 	if faultsErr != nil {
 		err = errors.Join(err, fmt.Errorf("faults: %w", faultsErr))

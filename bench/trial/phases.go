@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/bench/balance"
 	"nines/chaos"
 	"nines/internal/base/humanize"
 	"nines/internal/load/readback"
-	"nines/internal/load/redirect"
 	"nines/results"
 )
 
@@ -59,7 +59,7 @@ func (t *trial) ownDialer() bench.Dialer {
 	if !t.result.Facts.Scenario.Changes("load.forward") {
 		return t.loadTarget
 	}
-	return redirect.Dialer{Cluster: t.loadTarget, NewSession: func() uint64 { return t.sessions.Add(1) }}
+	return balance.Redirect{Cluster: t.loadTarget, NewSession: func() uint64 { return t.sessions.Add(1) }}
 }
 
 // dialLoader opens a session for the preload of a real server.

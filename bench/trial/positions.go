@@ -8,7 +8,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/measurement/shard"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -21,7 +20,7 @@ func (t *trial) recordPositions(ctx context.Context) (end func()) {
 	f := &t.result.Facts
 	in, inspectable := t.cluster.(bench.Inspector)
 	_, opaque := t.cluster.(opaqueCluster)
-	ownCluster := trialkind.Of(f).StartedCluster() // the endpoints of any other need not be its replicas
+	ownCluster := results.KindOf(f).StartedCluster() // the endpoints of any other need not be its replicas
 	hasPositions := inspectable && !opaque && ownCluster && shard.Replicates(f) && len(f.Nodes) > 1
 	if !hasPositions || len(t.Faults) == 0 {
 		return func() {}

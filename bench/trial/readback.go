@@ -8,9 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/load/readback"
-	"nines/internal/measurement/divergence"
 	"nines/internal/measurement/shard"
 	"nines/results"
 )
@@ -88,7 +86,7 @@ func (t *trial) readBack(ctx context.Context) error {
 		}
 		f.Statuses = t.statuses(in)
 	}
-	return errors.Join(recordvalues.LoadFailed.Mark(err), unhealed)
+	return errors.Join(results.LoadFailed.Mark(err), unhealed)
 }
 
 // statuses returns the status of every node.
@@ -97,7 +95,7 @@ func (t *trial) statuses(in bench.Inspector) (all []results.Final) {
 		all = append(all, results.Final{Node: n, Status: in.Status(n)})
 	}
 	for _, replicas := range shard.ReplicaSets(&t.result.Facts) {
-		divergence.Trace(t.cluster, all, replicas)
+		results.TraceDivergence(t.cluster, all, replicas)
 	}
 	return all
 }

@@ -7,15 +7,13 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/access"
-	"nines/internal/base/faultkind"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 const (
 	// requestPoll is how often the load generator looks for extra requests.
 	requestPoll     = 10 * time.Millisecond
-	requestsPerPoll = faultkind.RequestRate / int(time.Second/requestPoll)
+	requestsPerPoll = bench.AddedRequestRate / int(time.Second/requestPoll)
 	// maxExtraInFlight limits the sessions of extra requests. Further ones are dropped, as in any stream.
 	maxExtraInFlight = 2048
 )
@@ -46,9 +44,9 @@ type extraRequest struct {
 
 // newExtraRequests returns nil if the trial needs none, or cannot have any.
 func (t *trial) newExtraRequests() *extraRequests {
-	adds := func(f chaos.Fault) bool { return slices.ContainsFunc(chaos.KindsOf(f), faultkind.AddsRequests) }
+	adds := func(f chaos.Fault) bool { return slices.ContainsFunc(chaos.KindsOf(f), bench.AddsRequests) }
 	needed := slices.ContainsFunc(t.Faults, func(s chaos.Step) bool { return adds(s.Fault) || slices.ContainsFunc(s.Stage, adds) })
-	if !needed || t.result.Facts.Probing || trialkind.Of(&t.result.Facts).OnExistingCluster() || t.usesBroker() {
+	if !needed || t.result.Facts.Probing || results.KindOf(&t.result.Facts).OnExistingCluster() || t.usesBroker() {
 		return nil
 	}
 	return &extraRequests{workload: t.Sources.Main(t.Load.Sessions + 1), isWritten: make(map[uint64]bool)}
@@ -85,7 +83,7 @@ func (x *extraRequests) add(b *requestBatch) (end func() int) {
 func (x *extraRequests) note(op *bench.Op) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if op.Txn == nil && access.Writes(op) && !x.isWritten[op.Key] {
+	if op.Txn == nil && bench.OpWrites(op) && !x.isWritten[op.Key] {
 		x.isWritten[op.Key] = true
 		x.written = append(x.written, op.Key)
 	}

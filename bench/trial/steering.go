@@ -8,8 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/access"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // A serverFinder is a cluster in which any node may refuse or ignore requests without a fault, as the
@@ -60,7 +59,7 @@ func (t *trial) newSteering() *steering {
 
 // steerer returns the load for the fault scheduler, or nil if something else chooses the nodes of writes.
 func (t *trial) steerer() chaos.Steerer {
-	if f := &t.result.Facts; t.steering == nil || t.crew != nil || !trialkind.Of(f).LoadChoosesNodes() || strings.Contains(f.Policy, "retry") {
+	if f := &t.result.Facts; t.steering == nil || t.crew != nil || !results.KindOf(f).LoadChoosesNodes() || strings.Contains(f.Policy, "retry") {
 		return nil
 	}
 	if t.steering.extra != nil {
@@ -124,7 +123,7 @@ func (s *steering) apply(load *bench.Config, probed int) {
 
 // sent records an operation. The caller holds s.mu.
 func (s *steering) sent(op *bench.Op, node int) {
-	if n := &s.nodes[node]; access.Writes(op) {
+	if n := &s.nodes[node]; bench.OpWrites(op) {
 		n.failing, n.lastWrite = n.lastWrite != 0, op.Arg
 	} else {
 		n.reads++
@@ -162,7 +161,7 @@ func (p steeredSource) Observe(op *bench.Op, reply bench.Reply) {
 	if o, ok := p.source.(bench.Observer); ok {
 		o.Observe(op, reply)
 	}
-	if !access.Writes(op) {
+	if !bench.OpWrites(op) {
 		return
 	}
 	s := p.steering
@@ -194,7 +193,7 @@ type steeredPicker struct {
 
 // Pick implements [bench.Picker].
 func (p steeredPicker) Pick(op *bench.Op) int {
-	s, node, write := p.steering, p.picker.Pick(op), access.Writes(op)
+	s, node, write := p.steering, p.picker.Pick(op), bench.OpWrites(op)
 	if s.finder != nil {
 		node = s.finder.Server(write, node)
 	}
@@ -212,7 +211,7 @@ func (s *steering) send(op *bench.Op, node int) int {
 	if s.extra != nil {
 		s.extra.note(op)
 	}
-	write := access.Writes(op)
+	write := bench.OpWrites(op)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for tries := len(s.nodes); write && tries > 0 && s.nodes[node].readsOnly > 0; tries-- {

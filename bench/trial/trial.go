@@ -25,7 +25,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/load/earlyend"
 	"nines/internal/measurement/shard"
 	"nines/results"
@@ -63,7 +62,7 @@ func Run(ctx context.Context, cfg Config) (Result, error) {
 	t.result.Events = t.events.since(t.base)
 	if failure != nil {
 		t.result.Facts.Failure = failure.Error()
-		t.result.Facts.FailureKind = recordvalues.FailureOf(failure)
+		t.result.Facts.FailureKind = results.FailureOf(failure)
 	}
 	if ctx.Err() != nil {
 		return t.result, fmt.Errorf("trial %s: %w", cfg.Facts.Trial, context.Cause(ctx))
@@ -115,7 +114,7 @@ func (t *trial) run(ctx context.Context) (err error) {
 	}
 	defer func() {
 		if closing := t.close(); !errors.Is(err, bench.ErrFatal) || !errors.Is(closing, bench.ErrFatal) { // do not report the same fatal error from both the load and Close
-			err = errors.Join(err, recordvalues.LoadFailed.Mark(closing))
+			err = errors.Join(err, results.LoadFailed.Mark(closing))
 		}
 	}()
 	if t.Review != nil {

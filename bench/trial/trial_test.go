@@ -13,7 +13,6 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/shard"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -121,7 +120,7 @@ func TestFailures(t *testing.T) {
 		want  []string // causes that Facts.Failure must name
 		none  bool     // there is no cluster to close
 		early bool     // the trial ends as soon as it fails
-		kind  recordvalues.Failure
+		kind  results.Failure
 	}{
 		{
 			name: "it does not start",
@@ -150,7 +149,7 @@ func TestFailures(t *testing.T) {
 				}
 				return bench.Reply{}, nil
 			}},
-			want: []string{"index out of range", "fakeClient"}, early: true, kind: recordvalues.LoadFailed,
+			want: []string{"index out of range", "fakeClient"}, early: true, kind: results.LoadFailed,
 		},
 		{
 			name: "the client fails",
@@ -160,7 +159,7 @@ func TestFailures(t *testing.T) {
 				}
 				return bench.Reply{}, nil
 			}},
-			early: true, kind: recordvalues.ClientFailed,
+			early: true, kind: results.ClientFailed,
 		},
 		{
 			name: "the preload does not succeed",
@@ -178,14 +177,14 @@ func TestFailures(t *testing.T) {
 			spoil: func(t *testing.T, c *trial.Config) {
 				c.Faults = []chaos.Step{step(t, "kill(node 2)", 500*time.Millisecond, 200*time.Millisecond)}
 			},
-			want: []string{"kill(n2)", "the disk is damaged"}, kind: recordvalues.NotHealed,
+			want: []string{"kill(n2)", "the disk is damaged"}, kind: results.NotHealed,
 		},
 		{
 			name: "the picker fails",
 			spoil: func(_ *testing.T, c *trial.Config) {
 				c.Load.Balance = func(bench.Cluster, func() uint64) (trial.Balancer, error) { return nil, errors.New("no such node") }
 			},
-			want: []string{"no such node"}, early: true, kind: recordvalues.LoadFailed,
+			want: []string{"no such node"}, early: true, kind: results.LoadFailed,
 		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -6,9 +6,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
-	"nines/internal/base/recordvalues"
+	"nines/chaos"
 	"nines/internal/measurement/faultrecord"
 	"nines/internal/measurement/nodestate"
 	"nines/internal/measurement/shard"
@@ -26,13 +24,13 @@ type absence struct {
 
 // absences returns those that an operation of a fault caused.
 func absences(f *bench.Interval, o *bench.Operation) (all []absence) {
-	for _, p := range faultrecord.OfOperation(faultpart.Part{To: f.HealFrom, End: f.End}, o) {
-		if p.Effect == faultkind.Unharmed {
+	for _, p := range faultrecord.OfOperation(bench.FaultPart{To: f.HealFrom, End: f.End}, o) {
+		if p.Effect == bench.EffectUnharmed {
 			continue
 		}
 		node := p.Nodes[0]
 		removes := func(s bench.OperationStep) bool {
-			return s.Action == recordvalues.StepRemove && slices.Contains(s.Nodes, node)
+			return s.Action == results.StepRemove && slices.Contains(s.Nodes, node)
 		}
 		all = append(all, absence{node: node, from: p.From, to: p.End, wiped: slices.ContainsFunc(o.Steps, removes)})
 	}
@@ -53,15 +51,15 @@ func byStep(in analysis.Input) *analysis.Input {
 		for _, a := range absences(&f, o) {
 			part := during(withoutTrigger(f.Fault), a.from, a.to, a.node)
 			part.Operations = f.Operations
-			part.Parts = partsWhere(&f, func(p faultpart.Part) bool {
-				return p.Origin == faultpart.Scheduled && slices.Contains(p.Nodes, a.node)
+			part.Parts = partsWhere(&f, func(p bench.FaultPart) bool {
+				return p.Origin == bench.OriginScheduled && slices.Contains(p.Nodes, a.node)
 			})
 			faults = append(faults, part)
 		}
 		if t := o.Triggered; t != nil {
 			part := during(t.Fault, t.Start, t.End, t.Nodes...)
 			part.Cuts = f.Cuts
-			part.Parts = partsWhere(&f, func(p faultpart.Part) bool { return p.Origin == faultpart.Triggered })
+			part.Parts = partsWhere(&f, func(p bench.FaultPart) bool { return p.Origin == bench.OriginTriggered })
 			faults = append(faults, part)
 		}
 	}
@@ -69,8 +67,8 @@ func byStep(in analysis.Input) *analysis.Input {
 	return &in
 }
 
-func partsWhere(f *bench.Interval, keep func(faultpart.Part) bool) []faultpart.Part {
-	return slices.DeleteFunc(slices.Clone(faultrecord.Parts(f)), func(p faultpart.Part) bool { return !keep(p) })
+func partsWhere(f *bench.Interval, keep func(bench.FaultPart) bool) []bench.FaultPart {
+	return slices.DeleteFunc(slices.Clone(faultrecord.Parts(f)), func(p bench.FaultPart) bool { return !keep(p) })
 }
 
 // isAbsence reports whether [byStep] made an interval for an absence.
@@ -100,8 +98,8 @@ func disruptionsOf(steps *analysis.Input) disruptions {
 	return d
 }
 
-func disrupts(p faultpart.Part) bool {
-	const disabling = faultkind.Process | faultkind.Cut | faultkind.Disk | faultkind.Persistent | faultkind.Membership | faultkind.CPU
+func disrupts(p bench.FaultPart) bool {
+	const disabling = chaos.RoleProcess | chaos.RoleCut | chaos.RoleDisk | chaos.RolePersistent | chaos.RoleMembership | chaos.RoleCPU
 	t := templateOf(p.Kind)
 	return t != nil && t.Role&disabling != 0
 }

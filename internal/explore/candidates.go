@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"nines/chaos"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
 )
 
 // Each function here returns plans that are strictly smaller than the given one, the smallest first. They
@@ -146,7 +146,7 @@ func shorterFaults(p Plan) (all []Plan) {
 	for _, by := range divisors {
 		for i, f := range p.Faults {
 			if d := f.For / time.Duration(by); d >= least && !f.isOperation() && f.Stages == nil {
-				all = append(all, edited(p, func(p *Plan) { p.Faults[i].For = faultkind.Round(d) }))
+				all = append(all, edited(p, func(p *Plan) { p.Faults[i].For = chaos.RoundDuration(d) }))
 			}
 		}
 	}

@@ -7,7 +7,6 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/faultkind"
 )
 
 // Coverage counts what trials exercised.
@@ -42,7 +41,7 @@ func coverageOf(in *analysis.Input) Coverage {
 			if len(f.Operations) > 0 && f.Operations[0].Triggered == nil {
 				f.Fault = withoutTrigger(f.Fault)
 			}
-			for _, kind := range slices.DeleteFunc(kindsOf(&f), faultkind.AddsRequests) {
+			for _, kind := range slices.DeleteFunc(kindsOf(&f), bench.AddsRequests) {
 				c.Faults[kind]++
 			}
 		}

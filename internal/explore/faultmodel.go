@@ -8,7 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/faultkind"
+	"nines/internal/base/suggest"
 	"nines/results"
 )
 
@@ -31,11 +31,11 @@ func (s *Space) chooseKinds() error {
 	for _, name := range slices.Concat(o.Only, o.Include, o.Exclude) {
 		switch {
 		case !slices.Contains(known, name):
-			return bench.UnknownName("kind of fault for a search", name, known)
+			return suggest.Unknown("kind of fault for a search", name, known)
 		case slices.Contains(supported, name) || slices.Contains(o.Exclude, name):
 		case s.refusal(templateOf(name)) != nil:
 			return fmt.Errorf("%s does not support the fault %s here: %w", s.Label, name, s.refusal(templateOf(name)))
-		case faultkind.HitsHolder(name):
+		case bench.HitsHolder(name):
 			return fmt.Errorf("the fault %s needs the workload %s, which the search of %s does not have: want a system that supports it, and no other workload.name", name, leaderElection, s.Label)
 		case templateOf(name).formOf != "" && !s.applies(templateOf(name)):
 			return fmt.Errorf("%s has no second release for the kind %s: give it one, as in --set 'systems[0].upgrade-to=./new-binary'", s.Label, name)
@@ -45,7 +45,7 @@ func (s *Space) chooseKinds() error {
 	}
 	for _, name := range supported {
 		why := outsideModel(templateOf(name), g, s.traits.Ready.Synchronous, o.Volatile)
-		if templateOf(name).Role&faultkind.CPU != 0 && !s.isGiven("cpu") { // other searches keep the trials of their seeds
+		if templateOf(name).Role&chaos.RoleCPU != 0 && !s.isGiven("cpu") { // other searches keep the trials of their seeds
 			why = cmp.Or(why, "CPU time is limited only on request")
 		}
 		if pausesInProcess := templateOf(name).kind.Needs&chaos.CanPause != 0 && !s.traits.Server; pausesInProcess && !s.isGiven("cpu") {
@@ -86,7 +86,7 @@ func (s *Space) applies(t *template) bool {
 	switch {
 	case t.name == upgrade || t.name == rollback:
 		return s.options.System.Changes() != nil
-	case faultkind.HitsHolder(t.name):
+	case bench.HitsHolder(t.name):
 		return s.election != nil
 	case t.name == readsOnly && s.onlyElects(): // the holder only writes, to a node of its own choice
 		return false
@@ -109,19 +109,19 @@ func (s *Space) operations() []string {
 // ordinary returns the kinds that the other trials use on nodes. An operation on a real server would not finish in them.
 func (s *Space) ordinary() []string {
 	return slices.DeleteFunc(slices.Clone(s.Kinds), func(name string) bool {
-		return templateOf(name).formOf != "" || faultkind.HitsHolder(name) || name == replace && s.traits.Server || name == failpoint && len(s.traits.Points) == 0
+		return templateOf(name).formOf != "" || bench.HitsHolder(name) || name == replace && s.traits.Server || name == failpoint && len(s.traits.Points) == 0
 	})
 }
 
 // injectable returns the ordinary kinds that are injected by themselves.
 func (s *Space) injectable() []string {
-	return slices.DeleteFunc(s.ordinary(), func(name string) bool { return templateOf(name).Role&faultkind.Modifier != 0 })
+	return slices.DeleteFunc(s.ordinary(), func(name string) bool { return templateOf(name).Role&chaos.RoleModifier != 0 })
 }
 
 // outages returns the kinds that take a node away until they are healed.
 func (s *Space) outages() []string {
 	return slices.DeleteFunc(slices.Clone(s.Kinds), func(name string) bool {
-		return name != isolate && templateOf(name).Role&^faultkind.Process != faultkind.Persistent
+		return name != isolate && templateOf(name).Role&^chaos.RoleProcess != chaos.RolePersistent
 	})
 }
 
@@ -142,13 +142,13 @@ func outsideModel(t *template, g results.Guarantees, synchronous, volatile bool)
 	switch {
 	case t.needs == results.DurableOnCorruption:
 		return "files are corrupted only on request"
-	case t.needs != "" && (volatile || !survives.Covers(results.DurableOnCrash)), t.Role&faultkind.Fsync != 0 && volatile:
+	case t.needs != "" && (volatile || !survives.Covers(results.DurableOnCrash)), t.Role&chaos.RoleFsync != 0 && volatile:
 		return "its nodes are not known to keep their state on disk"
 	case t.needs != "" && !survives.Covers(t.needs):
 		return "its settings do not guarantee that writes survive a power loss"
-	case synchronous && t.Role&(faultkind.Process|faultkind.Modifier) == 0:
+	case synchronous && t.Role&(chaos.RoleProcess|chaos.RoleModifier) == 0:
 		return "it assumes that a node which does not respond in time has crashed"
-	case g.Reads == "lease" && t.Role&faultkind.Clock != 0:
+	case g.Reads == "lease" && t.Role&chaos.RoleClock != 0:
 		return "its leases assume accurate clocks"
 	}
 	return ""

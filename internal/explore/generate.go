@@ -7,15 +7,15 @@ import (
 	"slices"
 	"time"
 
+	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/faultkind"
 	"nines/internal/run/setup"
 )
 
 // A generator draws one plan.
 type generator struct {
-	faultkind.Draw
+	chaos.Draw
 	*Space
 	enabled []*template   // the kinds of fault in this trial
 	window  time.Duration // the time in which faults begin and end
@@ -81,7 +81,7 @@ func (g *generator) draw(seed, n uint64) Plan {
 	switch own := rand.New(rand.NewPCG(^seed, n)); { // the other trials are the same whether or not operations are included
 	case classic:
 		g.classic(&p, n)
-	case surveyed != nil && faultkind.HitsHolder(surveyed[0]):
+	case surveyed != nil && bench.HitsHolder(surveyed[0]):
 		g.window = 0
 		g.handovers(&p, surveyed, false)
 	case surveyed != nil:
@@ -128,8 +128,8 @@ func (g *generator) plain(p *Plan) {
 	p.Required = append(p.Required, g.workloads[0]...)
 	kinds := g.ordinary()
 	for range g.window / g.Unit / 2 {
-		if t := templateOf(g.Pick(kinds...)); t.Role&faultkind.Modifier == 0 {
-			g.Length = faultkind.Round(g.Unit/10 + time.Duration(g.Int64N(int64(3*g.Unit))))
+		if t := templateOf(g.Pick(kinds...)); t.Role&chaos.RoleModifier == 0 {
+			g.Length = chaos.RoundDuration(g.Unit/10 + time.Duration(g.Int64N(int64(3*g.Unit))))
 			g.add(p, Fault{At: g.within(g.window - g.Length), For: g.Length, Parts: []string{g.fault(t)}})
 		}
 	}
@@ -163,7 +163,7 @@ func (g *generator) weighted(fits func(*template) bool) (picked *template) {
 func (g *generator) schedule(p *Plan) {
 	p.Duration = g.window + g.tail()
 	for len(p.Faults) < 3 && g.Chance(0.5) { // slow links and disks widen the windows in which other faults matter
-		if t := g.weighted(func(t *template) bool { return t.Role&faultkind.Sustained != 0 }); t != nil {
+		if t := g.weighted(func(t *template) bool { return t.Role&chaos.RoleSustained != 0 }); t != nil {
 			g.Length = g.window
 			g.add(p, Fault{For: g.Length, Parts: []string{g.fault(t)}})
 		}
@@ -175,10 +175,10 @@ func (g *generator) schedule(p *Plan) {
 	atPoints := g.has(failpoint) && len(g.traits.Points) > 0 && g.Chance(0.4)
 	for range g.Between(1, 16) {
 		t := g.enabled[g.IntN(len(g.enabled))]
-		if t == nil || reconfigured && t.Role&faultkind.Membership != 0 { // two changes of membership could remove a majority
+		if t == nil || reconfigured && t.Role&chaos.RoleMembership != 0 { // two changes of membership could remove a majority
 			continue
 		}
-		reconfigured = reconfigured || t.Role&faultkind.Membership != 0
+		reconfigured = reconfigured || t.Role&chaos.RoleMembership != 0
 		g.Length = min(g.window/2, g.PickTime(g.Around(0.01, 1), g.Around(0.5, 3), g.Around(2, 8)))
 		f := Fault{For: g.Length}
 		switch {
@@ -186,15 +186,15 @@ func (g *generator) schedule(p *Plan) {
 			g.Target = g.Pick("coordinator", "coordinator", "participant", g.Node())
 			f.Parts = []string{fmt.Sprintf("%s(%s, %s)", failpoint, g.Pick(g.traits.Points...), g.fault(t))}
 			g.Target = ""
-		case t.Role&faultkind.Cut != 0 && g.has(readsOnly) && g.Chance(0.2):
+		case t.Role&chaos.RoleCut != 0 && g.has(readsOnly) && g.Chance(0.2):
 			g.Target = "leader"
 			f.Parts = []string{g.fault(t), readsOnly + "(leader)"}
 			g.Target = ""
 		default:
 			f.Parts = []string{g.fault(t)}
 		}
-		if f.At = g.start(p, f.end()); g.Chance(0.2) && t.Role&faultkind.Membership == 0 {
-			f.Every = faultkind.Round(f.end() - f.At + max(f.For/5, g.Around(0.1, 3)))
+		if f.At = g.start(p, f.end()); g.Chance(0.2) && t.Role&chaos.RoleMembership == 0 {
+			f.Every = chaos.RoundDuration(f.end() - f.At + max(f.For/5, g.Around(0.1, 3)))
 		}
 		g.add(p, f)
 	}

@@ -5,8 +5,9 @@ import (
 	"time"
 
 	"nines/adapters/replica"
+	"nines/bench"
 	"nines/bench/scenario"
-	"nines/internal/base/faultkind"
+	"nines/chaos"
 )
 
 // This file draws the trials of the workload leader-election, whose faults also hit the holder of the lock.
@@ -18,9 +19,9 @@ const (
 
 // holderCalls has the text of each kind that hits the holder.
 var holderCalls = map[string]string{
-	faultkind.CrashHolder:   "crash(holder)",
-	faultkind.PauseHolder:   "pause(holder)",
-	faultkind.IsolateHolder: "isolate(holder)",
+	bench.KindCrashHolder:   "crash(holder)",
+	bench.KindPauseHolder:   "pause(holder)",
+	bench.KindIsolateHolder: "isolate(holder)",
 }
 
 func isElection(workload []scenario.Set) bool {
@@ -46,7 +47,7 @@ func (s *Space) onlyElects() bool { return s.election != nil && len(s.workloads)
 
 // holderKinds returns the kinds of the search that hit the holder.
 func (s *Space) holderKinds() []string {
-	return slices.DeleteFunc(slices.Clone(s.Kinds), func(name string) bool { return !faultkind.HitsHolder(name) })
+	return slices.DeleteFunc(slices.Clone(s.Kinds), func(name string) bool { return !bench.HitsHolder(name) })
 }
 
 // handoverChance returns the fraction of the random trials that are built around faults of the holder.
@@ -72,7 +73,7 @@ func (g *generator) holderFault(kind string) Fault {
 
 // leases draws a time between two multiples of the lease.
 func (g *generator) leases(least, most float64) time.Duration {
-	return faultkind.Round(time.Duration((least + (most-least)*g.Float64()) * float64(g.lease)))
+	return chaos.RoundDuration(time.Duration((least + (most-least)*g.Float64()) * float64(g.lease)))
 }
 
 // beyondLease draws a time after which there is a successor. ZooKeeper rounds a session's expiry up to a tick, which may be half of it.

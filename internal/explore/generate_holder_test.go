@@ -8,8 +8,6 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
 	"nines/results"
 )
 
@@ -72,7 +70,7 @@ func TestDefaultSearchReachesTheHolder(t *testing.T) {
 }
 
 func TestOnlyFaultsOfTheHolder(t *testing.T) {
-	only := func(o *Options) { o.Only = []string{faultkind.PauseHolder} }
+	only := func(o *Options) { o.Only = []string{bench.KindPauseHolder} }
 	s, err := newSpace("systems: [etcd]", only)
 	if err != nil {
 		t.Fatal(err)
@@ -121,7 +119,7 @@ func withoutHolder(lease time.Duration, faults ...bench.Interval) analysis.Input
 func TestTimeWithoutAHolder(t *testing.T) {
 	crash := func(contender string, from, to time.Duration) bench.Interval {
 		f := during("crash(holder)", from*time.Second, to*time.Second)
-		f.Parts = []faultpart.Part{{Kind: faultkind.CrashHolder, Effect: faultkind.Unharmed, Contender: contender, From: f.Start, To: f.End, End: f.End}}
+		f.Parts = []bench.FaultPart{{Kind: bench.KindCrashHolder, Effect: bench.EffectUnharmed, Contender: contender, From: f.Start, To: f.End, End: f.End}}
 		return f
 	}
 	for _, c := range []struct {

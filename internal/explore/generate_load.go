@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench/scenario"
-	"nines/internal/base/faultkind"
+	"nines/chaos"
 	"nines/internal/run/setup"
 )
 
@@ -52,7 +52,7 @@ func (g *generator) load(p *Plan, style loadStyle) {
 		timeout = max(500*time.Millisecond, min(timeout, 3*time.Second))
 	}
 	if style.patient {
-		timeout = faultkind.Round(g.window + g.tail())
+		timeout = chaos.RoundDuration(g.window + g.tail())
 	}
 	timeout = max(timeout, style.timeout, g.options.Scenario.Load.Deadline)
 	g.clientTimeout = timeout

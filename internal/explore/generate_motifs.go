@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/base/faultkind"
+	"nines/chaos"
 )
 
 // A motif is a few stages that lead a replicated system into a state that random times rarely reach. Each stage begins when the one before
@@ -111,7 +111,7 @@ func (g *generator) combineMotifs(p *Plan) {
 		}
 		g.build(p, d)
 	}
-	if t := g.weighted(func(t *template) bool { return t.Role&faultkind.Sustained != 0 }); t != nil && g.Chance(0.4) {
+	if t := g.weighted(func(t *template) bool { return t.Role&chaos.RoleSustained != 0 }); t != nil && g.Chance(0.4) {
 		g.Length = g.window
 		g.add(p, Fault{For: g.Length, Parts: []string{g.fault(t)}})
 	}
@@ -144,7 +144,7 @@ func (g *generator) restartsQuickly() bool { return g.has(crashLoop) && g.Virtua
 
 // restartVoter restarts a minority throughout a trial, so often that it does between the messages of one election.
 func (g *generator) restartVoter(p *Plan, delay time.Duration) {
-	uptime := faultkind.Round(delay/2 + g.within(2*delay))
+	uptime := chaos.RoundDuration(delay/2 + g.within(2*delay))
 	if g.restartsQuickly() {
 		g.add(p, Fault{For: g.window, Parts: []string{fmt.Sprintf("%s(%s, %v)", crashLoop, g.Pick(g.Minority(), g.Minority(), "follower"), uptime)}})
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/faultkind"
-	"nines/internal/base/recordvalues"
+	"nines/chaos"
+	"nines/results"
 )
 
 // operationChance returns the probability that a trial is built around planned maintenance.
@@ -90,16 +90,16 @@ func (g *generator) operation(kind, target string) operation {
 	switch {
 	case kind == replace && g.traits.Server:
 		o.name, o.perNode = replace, 20*time.Second // a server may refuse a change of membership for seconds after the last
-		o.steps = []string{recordvalues.StepRemove, recordvalues.StepJoin, recordvalues.StepReady, recordvalues.StepCatchUp, recordvalues.StepPromote}
+		o.steps = []string{results.StepRemove, results.StepJoin, results.StepReady, results.StepCatchUp, results.StepPromote}
 	case kind == replace:
 		o.name, o.perNode = replace, 3*g.Unit
-		o.steps = []string{recordvalues.StepJoin, recordvalues.StepReady, recordvalues.StepCatchUp}
+		o.steps = []string{results.StepJoin, results.StepReady, results.StepCatchUp}
 	default:
 		o.perNode = 3 * g.Unit
 		if g.traits.Server {
 			o.perNode = 8 * time.Second
 		}
-		o.steps = []string{recordvalues.StepStop, recordvalues.StepStart, recordvalues.StepReady, recordvalues.StepCatchUp}
+		o.steps = []string{results.StepStop, results.StepStart, results.StepReady, results.StepCatchUp}
 		if kind != rollingRestart || !g.has(restart) || g.Chance(0.7) { // without graceful, the nodes lose power
 			o.args = append(o.args, graceful)
 		}
@@ -136,7 +136,7 @@ func (g *generator) withTrigger(f Fault, o operation) Fault {
 	}
 	g.Length = g.Around(0.2, 4)
 	lasts := fmt.Sprint(" for ", g.Length)
-	if t.Role&faultkind.Persistent != 0 && g.Chance(0.2) { // it stays in place for a check of progress
+	if t.Role&chaos.RolePersistent != 0 && g.Chance(0.2) { // it stays in place for a check of progress
 		g.Length, lasts = g.ProgressTimeout, ""
 	}
 	with := f
@@ -159,12 +159,12 @@ func (g *generator) overlap(p *Plan) {
 		during := operations[g.IntN(len(operations))]
 		g.Length = min(during.For/4, g.Around(0.2, 4))
 		at := max(0, during.At-g.Length/2+g.within(g.within(during.For/2)))
-		g.add(p, Fault{At: at.Truncate(time.Millisecond), For: faultkind.Round(g.Length), Parts: []string{g.fault(t)}})
+		g.add(p, Fault{At: at.Truncate(time.Millisecond), For: chaos.RoundDuration(g.Length), Parts: []string{g.fault(t)}})
 	}
 }
 
 // disturbance picks a kind of fault to inject during an operation, or returns nil. Its targets are a minority.
 func (g *generator) disturbance() *template {
 	g.Spare = true
-	return g.weighted(func(t *template) bool { return t.Role&faultkind.Membership == 0 && t.name != restart })
+	return g.weighted(func(t *template) bool { return t.Role&chaos.RoleMembership == 0 && t.name != restart })
 }

@@ -8,7 +8,6 @@ import (
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
 	"nines/internal/run/setup"
 )
 
@@ -174,7 +173,7 @@ func (g *generator) addLastingFaults(p *Plan, from time.Duration) {
 	}
 	g.Spare = true
 	for range count {
-		t := g.weighted(func(t *template) bool { return t.Role&faultkind.Persistent != 0 })
+		t := g.weighted(func(t *template) bool { return t.Role&chaos.RolePersistent != 0 })
 		if t == nil {
 			return
 		}
@@ -190,7 +189,7 @@ func (g *generator) addLastingFaults(p *Plan, from time.Duration) {
 
 // waitForSlowWrites raises the client timeout. A system that waits for a lost node in each request is slow, but makes progress.
 func (g *generator) waitForSlowWrites(p *Plan) {
-	timeout := max(g.clientTimeout, faultkind.Round(g.ProgressTimeout/3), g.options.Scenario.Load.Deadline)
+	timeout := max(g.clientTimeout, chaos.RoundDuration(g.ProgressTimeout/3), g.options.Scenario.Load.Deadline)
 	p.Required = slices.DeleteFunc(p.Required, func(s scenario.Set) bool { return s.Path == abandonField })
 	p.Required = append(p.Required, scenario.Set{Path: abandonField, Value: timeout.String()})
 	g.limitConnections(p, timeout)

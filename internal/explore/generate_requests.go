@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/faultkind"
 	"nines/internal/run/setup"
 )
 
@@ -17,7 +17,7 @@ func (s *Space) canRequest() bool {
 	load := &s.options.Scenario.Load
 	choosesNodes := s.traits.Facts.Route == "" && s.traits.Ready.Shards == nil && load.Agents == 0 && !strings.Contains(load.Policy, "retry")
 	hasMessages := slices.ContainsFunc(s.workloads, func(w []scenario.Set) bool { return w[0].Value == setup.MessagesWorkload })
-	return choosesNodes && !s.onlyElects() && (!hasMessages || s.hasRegisters()) && s.traits.Supports(&chaos.Kind{Name: faultkind.Requests, Needs: chaos.CanLink})
+	return choosesNodes && !s.onlyElects() && (!hasMessages || s.hasRegisters()) && s.traits.Supports(&chaos.Kind{Name: bench.KindRequests, Needs: chaos.CanLink})
 }
 
 func (s *Space) hasRegisters() bool {
@@ -27,12 +27,12 @@ func (s *Space) hasRegisters() bool {
 // withRequests returns a stage in which each of a number of nodes gets n requests. It lasts until they have been sent.
 func (g *generator) withRequests(fault, target string, nodes, n int) Stage {
 	if g.canRequest() {
-		fault += fmt.Sprintf(" + %s(%s, %d)", faultkind.Requests, target, n)
+		fault += fmt.Sprintf(" + %s(%s, %d)", bench.KindRequests, target, n)
 	}
 	return Stage{Fault: fault, For: timeToSend(nodes * n)}
 }
 
 // timeToSend has a margin for the load generator to notice the requests, and for a node to read them.
 func timeToSend(requests int) time.Duration {
-	return faultkind.Round(40*time.Millisecond + time.Duration(requests)*time.Second/faultkind.RequestRate)
+	return chaos.RoundDuration(40*time.Millisecond + time.Duration(requests)*time.Second/bench.AddedRequestRate)
 }

@@ -6,7 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/faultkind"
+	"nines/bench"
+	"nines/chaos"
 )
 
 // rounds is the motif that makes nodes lead in turn, each with entries that the others lack. In each round the leader gets
@@ -91,7 +92,7 @@ func (r rounds) plan(p *Plan) {
 		stages = append(stages, r.election(minority, r.tenures[i%len(r.tenures)])...)
 	}
 	electing := sequenceOf(0, stages).For
-	style := loadStyle{keys: someKeys, timeout: faultkind.Round(electing / 2), idle: !r.loaded}
+	style := loadStyle{keys: someKeys, timeout: chaos.RoundDuration(electing / 2), idle: !r.loaded}
 	if r.large {
 		style.keys = manyKeys
 	}
@@ -191,7 +192,7 @@ func (r rounds) handOver(minority string) []Stage {
 func (r rounds) withReads(fault, target string, nodes, keys int) Stage {
 	s := r.withRequests(fault, target, nodes, someKeys)
 	if r.canRequest() && r.hasRegisters() {
-		s = Stage{Fault: fmt.Sprintf("%s + %s(%s)", fault, faultkind.ReadKeys, target), For: timeToSend(keys * nodes)}
+		s = Stage{Fault: fmt.Sprintf("%s + %s(%s)", fault, bench.KindReadKeys, target), For: timeToSend(keys * nodes)}
 	}
 	s.For += r.brief(0.5, 1)
 	return s
@@ -240,7 +241,7 @@ func (r rounds) cut(kind, links string) string {
 // held returns a fault whose messages arrive one to several rounds later.
 func (r rounds) held(links string) string {
 	by := r.Around(3, 9)
-	return fmt.Sprintf("%s(%s, %v ± %v)", holdBack, links, by, faultkind.Round(by/3))
+	return fmt.Sprintf("%s(%s, %v ± %v)", holdBack, links, by, chaos.RoundDuration(by/3))
 }
 
 // finalReads returns the stages in which each majority in turn elects a leader if it has none, and serves reads.
@@ -250,7 +251,7 @@ func (r rounds) finalReads(keys int) (stages []Stage) {
 	for _, minority := range minorities[:r.affordable(len(minorities), 3)] {
 		fault := isolate + "(" + minority + ")"
 		reads := r.withReads(fault, "rest", readers, keys)
-		stages = append(stages, Stage{Fault: fault, For: faultkind.Round(3 * r.electionTime() / 4)}, reads)
+		stages = append(stages, Stage{Fault: fault, For: chaos.RoundDuration(3 * r.electionTime() / 4)}, reads)
 	}
 	return stages
 }

@@ -6,8 +6,9 @@ import (
 	"strconv"
 	"time"
 
+	"nines/bench"
 	"nines/bench/scenario"
-	"nines/internal/base/faultkind"
+	"nines/chaos"
 )
 
 // A snapshotRecipe is what it takes to make a server send a snapshot within a short trial.
@@ -52,7 +53,7 @@ func (c *cast) fallBehind(p *Plan) {
 	f := sequenceOf(c.brief(0.5, 3), stages)
 	c.assemble(p, f, design{cast: c, style: loadStyle{keys: manyKeys, busy: true, burst: !c.canRequest()}})
 	if c.canRequest() { // in a step of its own, because the node would be back for a moment between two stages
-		text := fmt.Sprintf("%s(%s, %d)", faultkind.Requests, c.leader, requests)
+		text := fmt.Sprintf("%s(%s, %d)", bench.KindRequests, c.leader, requests)
 		c.add(p, Fault{At: f.At + noticed, For: timeToSend(requests), Parts: []string{text}})
 	}
 	for _, set := range c.frequentSnapshots() {
@@ -90,7 +91,7 @@ func (c *cast) failWhileInstalling(node string, recipe snapshotRecipe) (stages [
 	for range attempts {
 		if c.has(slowSync) {
 			fsyncs := recipe.fsyncs[0] + c.Float64()*(recipe.fsyncs[1]-recipe.fsyncs[0])
-			length := faultkind.Round(time.Duration(fsyncs * float64(fsync)))
+			length := chaos.RoundDuration(time.Duration(fsyncs * float64(fsync)))
 			stages = append(stages, Stage{Fault: fmt.Sprintf("%s(%s, %v)", slowSync, node, fsync), For: length})
 		} else {
 			stages = append(stages, c.catchUp(node)...)

@@ -11,9 +11,8 @@ import (
 	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/bench/scenario"
+	"nines/chaos"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/recordvalues"
 	"nines/internal/load/earlyend"
 	"nines/results"
 )
@@ -78,8 +77,8 @@ func (o *Outcome) Violation() *Symptom {
 // Judge returns the outcome of a trial. It computes metrics only if there are thresholds.
 func Judge(in analysis.Input, rules scenario.Regression, thresholds []string) Outcome {
 	f, timeout := &in.Facts, cmp.Or(rules.ProgressTimeout, earlyend.DefaultProgressTimeout)
-	neverLoaded := f.Failure != "" && len(in.Faults) == 0 && len(in.Samples) == 0 && !f.Cut && f.FailureKind != recordvalues.Deadlocked
-	if neverLoaded || f.FailureKind == recordvalues.Unavailable || f.FailureKind == recordvalues.Unsupported {
+	neverLoaded := f.Failure != "" && len(in.Faults) == 0 && len(in.Samples) == 0 && !f.Cut && f.FailureKind != results.Deadlocked
+	if neverLoaded || f.FailureKind == results.Unavailable || f.FailureKind == results.Unsupported {
 		return Outcome{NotRun: f.Failure}
 	}
 	o := Outcome{Coverage: coverageOf(&in), Deterministic: f.Engine == results.EventLoop, Followers: followers(in.Faults), Failovers: failovers(&in)}
@@ -99,7 +98,7 @@ func Judge(in analysis.Input, rules scenario.Regression, thresholds []string) Ou
 		}
 	}
 	steps := byStep(withThrottlesSpread(in))
-	if f.FailureKind == recordvalues.Deadlocked {
+	if f.FailureKind == results.Deadlocked {
 		o.Symptoms = slices.Insert(o.Symptoms, 0, failure(f.FailureKind, f.Failure)) // it is why the cluster did not recover
 	} else if f.Failure != "" {
 		o.Symptoms = append(o.Symptoms, failure(f.FailureKind, f.Failure))
@@ -178,7 +177,7 @@ func isLackOfProgress(s Symptom) bool { return s.Class == Liveness && s.Kind != 
 // the fault that it triggered.
 func failedToReconfigure(f bench.Interval) bool {
 	finished := len(f.Operations) == 1 && f.Operations[0].Unfinished == ""
-	return rolesOf(&f)&faultkind.Membership != 0 && f.Error != "" && !finished
+	return rolesOf(&f)&chaos.RoleMembership != 0 && f.Error != "" && !finished
 }
 
 func symptomOf(c *analysis.Check) (Symptom, bool) {
@@ -228,15 +227,15 @@ func notHealed(why string) Symptom {
 	return Symptom{Class: Liveness, Kind: noHealing, Title: "a node cannot restart or rejoin", Why: why}
 }
 
-func failure(kind recordvalues.Failure, text string) Symptom {
-	if kind == recordvalues.Deadlocked { // its stacks are the explanation
+func failure(kind results.Failure, text string) Symptom {
+	if kind == results.Deadlocked { // its stacks are the explanation
 		return Symptom{Class: Liveness, Kind: deadlockKind, Title: "a node is deadlocked", Why: text}
 	}
 	text, _, _ = strings.Cut(text, "\ngoroutine ")
 	switch kind {
-	case recordvalues.NotHealed:
+	case results.NotHealed:
 		return notHealed(text)
-	case recordvalues.ClientFailed, recordvalues.NodeFailed, recordvalues.LoadFailed:
+	case results.ClientFailed, results.NodeFailed, results.LoadFailed:
 		return Symptom{Class: Liveness, Kind: protocolKind, Title: "a node or its client broke the protocol", Why: text}
 	}
 	return crashed(text)
@@ -247,7 +246,7 @@ func failure(kind recordvalues.Failure, text string) Symptom {
 func exit(in *analysis.Input) (s Symptom, found bool) {
 	for _, e := range in.Events {
 		excused := func(f bench.Interval) bool {
-			return f.Start <= e.At && slices.Contains(f.Nodes, e.Node) && rolesOf(&f)&faultkind.Disk != 0
+			return f.Start <= e.At && slices.Contains(f.Nodes, e.Node) && rolesOf(&f)&chaos.RoleDisk != 0
 		}
 		if e.Kind != bench.EventFailed || slices.ContainsFunc(in.Faults, excused) {
 			continue
@@ -322,7 +321,7 @@ func kindsOf(f *bench.Interval) (kinds []string) {
 }
 
 // rolesOf returns the roles that any part of an injected fault has.
-func rolesOf(f *bench.Interval) (roles faultkind.Role) {
+func rolesOf(f *bench.Interval) (roles chaos.SearchRole) {
 	for _, name := range kindsOf(f) {
 		if t := templateOf(name); t != nil {
 			roles |= t.Role

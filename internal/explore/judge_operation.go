@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/recordvalues"
+	"nines/chaos"
+	"nines/results"
 )
 
 // judgeOperations adds the symptoms of the operations that did not finish, and takes away those that the operations
@@ -30,7 +30,7 @@ func (o *Outcome) judgeUnfinished(steps *analysis.Input, f *bench.Interval, op *
 	reason, _, _ := strings.Cut(op.Unfinished, "\n")
 	why := fmt.Sprintf("%s stopped at step %d (%s %s): %s", op.Fault, len(op.Steps), last.Action, strings.Join(last.Nodes, " "), reason)
 	// If nines gives up a change of membership, it leaves a node outside the cluster.
-	outside := slices.Contains([]string{recordvalues.StepRemove, recordvalues.StepJoin, recordvalues.StepPromote}, last.Action)
+	outside := slices.Contains([]string{results.StepRemove, results.StepJoin, results.StepPromote}, last.Action)
 	until := last.End
 	if until >= f.HealFrom { // healing waits for the nodes too
 		until = f.End
@@ -41,7 +41,7 @@ func (o *Outcome) judgeUnfinished(steps *analysis.Input, f *bench.Interval, op *
 	stuck := until-max(calm, last.Start) >= timeout
 	failed := stuck && outside || !op.Expired && (stuck || calm <= last.Start)
 	switch {
-	case last.Action == recordvalues.StepSwitchover && until < f.HealFrom: // it stopped no node, like a failed transfer-leader
+	case last.Action == results.StepSwitchover && until < f.HealFrom: // it stopped no node, like a failed transfer-leader
 	case failed && f.Error == "" && !explainedByExit(steps, op):
 		o.Symptoms = slices.Insert(o.Symptoms, 0, notHealed(why))
 	case outside:
@@ -72,7 +72,7 @@ func explainedByExit(steps *analysis.Input, op *bench.Operation) bool {
 	exited := func(e bench.Event) bool { return e.Kind == bench.EventFailed && e.At >= op.Steps[0].Start }
 	damaged := func(f bench.Interval) bool {
 		hit := slices.ContainsFunc(last.Nodes, func(n string) bool { return slices.Contains(f.Nodes, n) })
-		return hit && f.Start <= last.End && rolesOf(&f)&faultkind.Disk != 0
+		return hit && f.Start <= last.End && rolesOf(&f)&chaos.RoleDisk != 0
 	}
 	return slices.ContainsFunc(steps.Events, exited) || slices.ContainsFunc(steps.Faults, damaged)
 }

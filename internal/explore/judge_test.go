@@ -11,7 +11,6 @@ import (
 	"nines/analysis/plot/plottest"
 	"nines/bench"
 	"nines/bench/scenario"
-	"nines/internal/base/recordvalues"
 	"nines/internal/run/protocols"
 	"nines/internal/test/golden"
 	"nines/results"
@@ -166,7 +165,7 @@ func TestSaturatedCPUsExcuseOnlyTimeouts(t *testing.T) {
 		}},
 		"no-healing": {true, func(in *analysis.Input) {
 			in.Facts.Failure = "kill(n1) could not be healed: not ready within 30s"
-			in.Facts.FailureKind = recordvalues.NotHealed
+			in.Facts.FailureKind = results.NotHealed
 		}},
 		"exit":         {false, func(in *analysis.Input) { in.Events = []bench.Event{{Node: "n1", Kind: bench.EventFailed}} }},
 		"linearizable": {false, func(in *analysis.Input) { in.Samples[1].Result = 8 }},
@@ -210,11 +209,11 @@ func TestSlowEndIsNoFinding(t *testing.T) {
 }
 
 func TestFailures(t *testing.T) {
-	for kind, want := range map[recordvalues.Failure]string{
-		recordvalues.NotHealed:    "no-healing",
-		recordvalues.NodeFailed:   "protocol",
-		recordvalues.ClientFailed: "protocol",
-		"":                        "crash",
+	for kind, want := range map[results.Failure]string{
+		results.NotHealed:    "no-healing",
+		results.NodeFailed:   "protocol",
+		results.ClientFailed: "protocol",
+		"":                   "crash",
 	} {
 		if got := failure(kind, "load: a log says that it could not be healed"); got.Kind != want || got.Class != Liveness {
 			t.Errorf("%s: got %+v, want %s", kind, got, want)

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/slicing"
+	"nines/results"
 )
 
 // A SliceResult is what one slice has left of the search of one system.
 type SliceResult struct {
-	Slice slicing.Slice
+	Slice results.Slice
 	State *State
 	// Copy copies a directory below the [Search.Dir] of the slice to a new one.
 	Copy func(from, to string) error

@@ -8,7 +8,6 @@ import (
 	"nines/bench/scenario"
 	"nines/internal/base/tree"
 	"nines/internal/run/setup"
-	"nines/internal/thresholds"
 )
 
 // A Registry resolves the names in the scenarios of a search.
@@ -19,7 +18,7 @@ type Registry struct {
 
 // InProcess returns the registry of systems that run in this process.
 func InProcess(systems setup.Systems) Registry {
-	return Registry{Catalog: thresholds.Checking(systems.Catalog(), setup.List, setup.Trial.Outline), TraitsOf: systems.TraitsOf}
+	return Registry{Catalog: CheckingThresholds(systems.Catalog(), setup.List, setup.Trial.Outline), TraitsOf: systems.TraitsOf}
 }
 
 // Options say what to search.

@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"nines/internal/base/slicing"
+	"nines/results"
 )
 
 // The files of a finding, below its directory.
@@ -40,7 +40,7 @@ type Search struct {
 	Trials               uint64
 	First                bool
 	// Slice, if not zero, leaves the other trials to other slices. Trials counts those too.
-	Slice slicing.Slice
+	Slice results.Slice
 	// Changed, if set, is called after each trial. found is set if the trial had a new finding, and shrinking
 	// while one is being confirmed or shrunk. Calls do not overlap, and must not retain the state.
 	Changed func(s *State, found, shrinking *Finding)

@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"nines/internal/base/slicing"
+	"nines/results"
 )
 
 // locate returns which of count slices, from 1, runs trial n, and how many of its trials precede that one.
@@ -21,7 +21,7 @@ func locate(n uint64, count int) (index int, earlier uint64) {
 }
 
 // TrialsOf returns how many of the first trials of a search a slice runs.
-func TrialsOf(slice slicing.Slice, first uint64) uint64 {
+func TrialsOf(slice results.Slice, first uint64) uint64 {
 	size := uint64(slice.Count)
 	own := first / size
 	for rest := range first % size {

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"testing"
 
-	"nines/internal/base/slicing"
 	"nines/internal/test/testenv"
+	"nines/results"
 )
 
 // A loggingRunner notes the trials of the search itself, and has a coverage that depends on each.
@@ -42,7 +42,7 @@ type splitSearch struct {
 	needs        []string
 }
 
-func (c splitSearch) run(t *testing.T, slice slicing.Slice, from State) (*Search, map[string]bool) {
+func (c splitSearch) run(t *testing.T, slice results.Slice, from State) (*Search, map[string]bool) {
 	t.Helper()
 	r := &loggingRunner{needs: c.needs, trials: make(map[string]bool)}
 	from.Seed = c.seed
@@ -62,7 +62,7 @@ func (c splitSearch) merge(t *testing.T, count, missing int) (merged State, dir 
 		if index == missing {
 			continue
 		}
-		slice := slicing.Slice{Index: index, Count: count}
+		slice := results.Slice{Index: index, Count: count}
 		s, own := c.run(t, slice, State{})
 		if want := TrialsOf(slice, c.trials); s.State.Started != want {
 			t.Errorf("seed %d: slice %s started %d trials, want %d", c.seed, slice, s.State.Started, want)
@@ -87,7 +87,7 @@ func TestSlicesRunTheWholeSearch(t *testing.T) {
 	space := spaceOf(t, "paxos")
 	for seed := range testenv.SeedRange(3, 30) {
 		c := splitSearch{space, seed, 1 + rand.New(rand.NewPCG(seed, 0)).Uint64N(40), []string{"no trial has this"}}
-		whole, want := c.run(t, slicing.Slice{}, State{})
+		whole, want := c.run(t, results.Slice{}, State{})
 		for count := 1; count <= 7; count++ {
 			merged, _, got := c.merge(t, count, 0)
 			if !reflect.DeepEqual(got, want) || merged.Started != c.trials || !reflect.DeepEqual(merged.Coverage, whole.State.Coverage) {
@@ -101,7 +101,7 @@ func TestSlicesFindWhatTheWholeSearchFinds(t *testing.T) {
 	space := spaceOf(t, "paxos")
 	for seed := range testenv.SeedRange(2, 20) {
 		c := splitSearch{space, seed, 40, []string{"isolate("}}
-		whole, _ := c.run(t, slicing.Slice{}, State{})
+		whole, _ := c.run(t, results.Slice{}, State{})
 		want := whole.State.Findings[0]
 		for count := 1; count <= 7; count++ {
 			merged, dir, _ := c.merge(t, count, 0)
@@ -119,9 +119,9 @@ func TestSlicesFindWhatTheWholeSearchFinds(t *testing.T) {
 
 func TestMergedSearchContinuesWithTheMissingTrials(t *testing.T) {
 	c := splitSearch{spaceOf(t, "paxos"), 1, 31, []string{"no trial has this"}}
-	whole, want := c.run(t, slicing.Slice{}, State{})
+	whole, want := c.run(t, results.Slice{}, State{})
 	merged, _, done := c.merge(t, 4, 2)
-	resumed, rest := c.run(t, slicing.Slice{}, merged)
+	resumed, rest := c.run(t, results.Slice{}, merged)
 	if len(done)+len(rest) != len(want) || !reflect.DeepEqual(resumed.State.Coverage, whole.State.Coverage) {
 		t.Errorf("%d and %d trials cover %+v, want %d that cover %+v", len(done), len(rest), resumed.State.Coverage, len(want), whole.State.Coverage)
 	}
@@ -168,7 +168,7 @@ func TestMergeListsEachFindingOnce(t *testing.T) {
 		var copied, got []string
 		for i, f := range c.findings {
 			state := &State{Findings: []*Finding{f}, Symptoms: map[string]int{lost.Kind: 2, stale.Kind: 2, stall.Kind: 2}}
-			parts = append(parts, SliceResult{slicing.Slice{Index: i + 1, Count: 2}, state, func(from, _ string) error {
+			parts = append(parts, SliceResult{results.Slice{Index: i + 1, Count: 2}, state, func(from, _ string) error {
 				copied = append(copied, from)
 				return nil
 			}})
@@ -193,7 +193,7 @@ func TestAttemptsAtASliceCountOnce(t *testing.T) {
 		if seen > 0 {
 			state.Findings = []*Finding{{Symptom: lost, Trial: 1}}
 		}
-		return SliceResult{slicing.Slice{Index: 1, Count: 1}, state, func(_, _ string) error { return nil }}
+		return SliceResult{results.Slice{Index: 1, Count: 1}, state, func(_, _ string) error { return nil }}
 	}
 	merged, err := spaceOf(t, "paxos").Merge(t.TempDir(), []SliceResult{attempt(9, 0), attempt(4, 2), attempt(4, 2)})
 	if err != nil || merged.Started != 9 || len(merged.Findings) != 1 || merged.Findings[0].Seen != 2 {
@@ -205,12 +205,12 @@ func TestAttemptsAtASliceCountOnce(t *testing.T) {
 func TestMergeKeepsAFindingThatLaterStoodAlone(t *testing.T) {
 	lost, stale := Symptom{Class: Safety, Kind: "durable"}, Symptom{Class: Safety, Kind: "linearizable"}
 	for want, later := range map[int][]Symptom{1: {stale, lost}, 2: {stale}} {
-		second := &Search{Slice: slicing.Slice{Index: 2, Count: 2}, State: State{Findings: []*Finding{{Symptom: stale, Trial: 2}}}}
+		second := &Search{Slice: results.Slice{Index: 2, Count: 2}, State: State{Findings: []*Finding{{Symptom: stale, Trial: 2}}}}
 		second.noteForMerge(&Outcome{Symptoms: []Symptom{stale, lost}}, second.State.Findings[0])
 		second.noteForMerge(&Outcome{Symptoms: later}, nil)
 		noCopy := func(_, _ string) error { return nil }
 		merged, err := spaceOf(t, "paxos").Merge(t.TempDir(), []SliceResult{
-			{slicing.Slice{Index: 1, Count: 2}, &State{Findings: []*Finding{{Symptom: lost, Trial: 1}}}, noCopy},
+			{results.Slice{Index: 1, Count: 2}, &State{Findings: []*Finding{{Symptom: lost, Trial: 1}}}, noCopy},
 			{second.Slice, &second.State, noCopy},
 		})
 		if err != nil || len(merged.Findings) != want {

@@ -17,7 +17,6 @@ import (
 	"nines/internal/run/assembly"
 	"nines/internal/run/setup"
 	"nines/internal/test/golden"
-	"nines/internal/thresholds"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -58,7 +57,7 @@ func spaceOf(t testing.TB, system string, lines ...string) *Space {
 }
 
 var catalog = sync.OnceValue(func() scenario.Catalog {
-	return thresholds.Checking(assembly.CatalogOfAnyMachine(), assembly.List, assembly.OutlineOf)
+	return CheckingThresholds(assembly.CatalogOfAnyMachine(), assembly.List, assembly.OutlineOf)
 })
 
 func parsePlan(t *testing.T, s *Space, p Plan) *scenario.Scenario {

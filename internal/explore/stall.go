@@ -8,10 +8,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultnodes"
-	"nines/internal/base/faultpart"
-	"nines/internal/base/faultstages"
+	"nines/chaos"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
 	"nines/internal/measurement/faultrecord"
 	"nines/internal/measurement/nodestate"
@@ -133,7 +131,7 @@ func stablePeriods(in *analysis.Input, timeout time.Duration) (all []stablePerio
 			continue
 		}
 		for _, f := range active {
-			c.faults = append(c.faults, faultstages.Name(f.Fault)+faultnodes.On(f))
+			c.faults = append(c.faults, faultexpr.ShortName(f.Fault)+faultrecord.OnNodes(f))
 			c.absent = append(c.absent, faultrecord.Contenders(f)...)
 		}
 		c.worst = timeline.Sometime(c.from, c.to)
@@ -164,9 +162,9 @@ func tookEffect(f *bench.Interval) bool { return len(f.Nodes) > 0 || faultrecord
 
 // hidesMembership reports whether it is unknown which nodes make a quorum while a fault is active.
 func hidesMembership(f *bench.Interval) bool {
-	return f.Error != "" || slices.ContainsFunc(faultrecord.Own(f), func(p faultpart.Part) bool {
+	return f.Error != "" || slices.ContainsFunc(faultrecord.Own(f), func(p bench.FaultPart) bool {
 		t := templateOf(p.Kind)
-		return t == nil || t.Role&faultkind.Membership != 0 && !isAbsence(f)
+		return t == nil || t.Role&chaos.RoleMembership != 0 && !isAbsence(f)
 	})
 }
 

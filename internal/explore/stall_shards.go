@@ -6,7 +6,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/faultkind"
+	"nines/chaos"
 	"nines/internal/measurement/shard"
 	"nines/internal/run/setup"
 )
@@ -84,7 +84,7 @@ func leaderAt(in *analysis.Input, among []string, at time.Duration) (leader stri
 // disturbedEarlier reports whether more than one fault has hit some nodes by the end of the period.
 func (c *stablePeriod) disturbedEarlier(in *analysis.Input, nodes []string) bool {
 	others := slices.DeleteFunc(slices.Clone(in.Faults), func(f bench.Interval) bool {
-		cuts := rolesOf(&f)&faultkind.Cut != 0 // these also affect nodes that they do not name
+		cuts := rolesOf(&f)&chaos.RoleCut != 0 // these also affect nodes that they do not name
 		return f.Start >= c.to || !cuts && countIn(nodes, f.Nodes) == 0
 	})
 	return len(others) > 1

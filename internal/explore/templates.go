@@ -4,15 +4,15 @@ import (
 	"slices"
 	"sync"
 
+	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
 	"nines/results"
 )
 
 // A template generates the faults of one kind, as package chaos declares it.
 type template struct {
-	faultkind.Search
+	chaos.Search
 	name  string
 	needs results.DurabilityLevel // what it takes to survive it; empty if no process restarts
 	kind  chaos.Kind              // with the capabilities that it needs
@@ -63,11 +63,11 @@ var templates = sync.OnceValue(func() (all []*template) {
 		}
 		k.Needs = chaos.CanStop // these forms are graceful
 		for _, form := range [][2]string{{rollingRestart, restart}, {upgrade, restart}, {rollback, upgrade}} {
-			search := faultkind.Search{Role: faultkind.Process}
+			search := chaos.Search{Role: chaos.RoleProcess}
 			all = append(all, &template{Search: search, name: form[0], needs: results.DurableOnCrash, kind: k, formOf: form[1]})
 		}
 	}
-	for _, name := range []string{faultkind.CrashHolder, faultkind.PauseHolder, faultkind.IsolateHolder} {
+	for _, name := range []string{bench.KindCrashHolder, bench.KindPauseHolder, bench.KindIsolateHolder} {
 		all = append(all, &template{name: name, kind: chaos.Kind{Name: name}}) // they have no role, because they leave the nodes alone
 	}
 	return all

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/internal/base/faultkind"
+	"nines/chaos"
 	"nines/internal/measurement/faultrecord"
 )
 
@@ -14,12 +14,12 @@ func withThrottlesSpread(in analysis.Input) analysis.Input {
 	in.Faults = slices.Clone(in.Faults)
 	for i := range in.Faults {
 		f := &in.Faults[i]
-		if rolesOf(f)&faultkind.CPU == 0 {
+		if rolesOf(f)&chaos.RoleCPU == 0 {
 			continue
 		}
 		f.Parts = slices.Clone(faultrecord.Parts(f))
 		for j, p := range f.Parts {
-			if t := templateOf(p.Kind); t != nil && t.Role&faultkind.CPU != 0 {
+			if t := templateOf(p.Kind); t != nil && t.Role&chaos.RoleCPU != 0 {
 				f.Parts[j].Nodes = in.Facts.Nodes
 			}
 		}

@@ -12,8 +12,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench/scenario"
-	"nines/internal/base/labelname"
 	"nines/internal/run/virtualtime"
+	"nines/results"
 )
 
 // A benchmark is one call of [Suite.Benchmark].
@@ -66,7 +66,7 @@ func (u Suite) Benchmark(b *testing.B) {
 func subBenchmarkName(name, cpus string) string {
 	for procs := range strings.SplitSeq(cpus, ",") {
 		if strings.TrimSpace(procs) == "1" {
-			return labelname.WithoutProcs(name)
+			return results.WithoutProcs(name)
 		}
 	}
 	return name

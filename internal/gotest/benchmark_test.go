@@ -10,7 +10,6 @@ import (
 	"nines/analysis"
 	"nines/internal/run/protocols"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func plan(text, overrides string) ([]*benchCase, error) {
@@ -87,7 +86,7 @@ func TestPlanErrors(t *testing.T) {
 		"invalid override":         {scenario: "systems: [raft]", overrides: "raft:timing.election=soon", mentions: "timing.election"},
 	} {
 		_, err := plan(c.scenario, c.overrides)
-		messagetest.Error(t, messages, name, err, c.mentions)
+		golden.Error(t, messages, name, err, c.mentions)
 	}
 }
 
@@ -114,7 +113,7 @@ func TestOnlyFailedTrialsAreKept(t *testing.T) {
 			if err == nil || len(kept) != 1 || !strings.Contains(err.Error(), kept[0]) {
 				t.Fatalf("error %v, kept %v; want an error that names the directory", err, kept)
 			}
-			messagetest.Values(t, err.Error(), "linearizable illegal")
+			golden.Values(t, err.Error(), "linearizable illegal")
 			headline, _, _ := strings.Cut(err.Error(), "illegal") // the witness follows
 			messages.Check(t, system, headline+"illegal")
 		})

@@ -5,7 +5,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/table"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // A history of an election has the rows campaign and resign, and further columns for the fencing tokens and the
@@ -16,7 +16,7 @@ func isBelief(s *bench.Sample) bool { return s.Kind == bench.Campaign || s.Kind 
 
 // hasNode reports whether an operation involved the node that its sample names.
 func (h *History) hasNode(s *bench.Sample) bool {
-	return !isBelief(s) && !trialkind.Of(&h.Facts).LackedHolder(s)
+	return !isBelief(s) && !results.KindOf(&h.Facts).LackedHolder(s)
 }
 
 // needsNoNode reports whether the row's operation may have reached no node.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/internal/base/suggest"
 	"nines/internal/base/table"
 	"nines/results/history/internal/requestlog"
 )
@@ -112,7 +113,7 @@ func (ws *keywords[T]) find(cell []byte) (is T, why string) {
 	if len(cell) == 0 {
 		return is, "the cell is empty: want one of " + strings.Join(known, ", ")
 	}
-	return is, bench.UnknownName(ws.what, string(cell[:min(len(cell), 40)]), known).Error()
+	return is, suggest.Unknown(ws.what, string(cell[:min(len(cell), 40)]), known).Error()
 }
 
 // A row is the CSV row that is being parsed.

@@ -13,7 +13,6 @@ import (
 	"nines/internal/base/table"
 	"nines/internal/base/text"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/internal/test/property"
 	"nines/results"
 )
@@ -167,7 +166,7 @@ func TestCSVErrors(t *testing.T) {
 		"class," + head + "probe,1,n1,read,1,,,ok,0,1,2":                                 "",
 	} {
 		_, err := parseString(text, Options{})
-		messagetest.Error(t, messages, strings.Replace(text, head, "HEAD ", 1), err, mentions)
+		golden.Error(t, messages, strings.Replace(text, head, "HEAD ", 1), err, mentions)
 	}
 }
 
@@ -180,14 +179,14 @@ func TestManyErrors(t *testing.T) {
 	if !errors.As(err, &list) || len(list) != table.MostProblems+1 || list[table.MostProblems-1].Line != 21 {
 		t.Fatal(err)
 	}
-	messagetest.Error(t, messages, "the last of many", list[table.MostProblems], "979 1000")
+	golden.Error(t, messages, "the last of many", list[table.MostProblems], "979 1000")
 	late := head + strings.Repeat("1,n1,read,1,,,ok,0,2,3\n", 3000) + "1,n1,raed,1,,,ok,0,2,3\n"
 	if _, err := parseString(late, Options{}); err == nil || !strings.HasPrefix(err.Error(), "h:3002: ") {
 		t.Error(err)
 	}
 	endless := head + "1,n1,read,1,,,ok,0,2," + strings.Repeat("1", table.MaxLine)
 	_, err = parseString(endless, Options{})
-	messagetest.Error(t, messages, "an endless line", err, "h:2 16")
+	golden.Error(t, messages, "an endless line", err, "h:2 16")
 }
 
 // A line may be longer than the read buffer, whether or not it is the last.
@@ -231,7 +230,7 @@ func TestParseTime(t *testing.T) {
 func TestNotes(t *testing.T) {
 	messages := golden.Open(t)
 	text := "extra," + strings.Replace(head, ",due_ms", "", 1) + "?,1,n1,write,k,0,,ok,5001,5002\n?,1,n1,read,k,,0,ok,5003,5004\n"
-	messagetest.Check(t, messages, "notes", notesText(mustParse(t, text, Options{})), "extra 5000 100ms")
+	golden.Check(t, messages, "notes", notesText(mustParse(t, text, Options{})), "extra 5000 100ms")
 }
 
 func TestFaultsFromFile(t *testing.T) {
@@ -263,7 +262,7 @@ func TestTooLong(t *testing.T) {
 	b := newBuilder("h", Options{})
 	b.estimateCount = func(string) int64 { return 20_400_000 }
 	_, err := b.read(strings.NewReader(head), 2<<30)
-	messagetest.Error(t, messages, "error", err, "20 20.4")
+	golden.Error(t, messages, "error", err, "20 20.4")
 }
 
 // Blocked clients send nothing during an outage, but probes do, so the measured period extends to the

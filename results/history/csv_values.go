@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/table"
 )
 
@@ -80,7 +79,7 @@ func (r *row) parseCAS(s *bench.Sample, arg, result []byte) (ok bool) {
 	case len(result) == 0 || bytes.EqualFold(result, []byte("true")):
 		s.Result = s.Expect
 	case bytes.EqualFold(result, []byte("false")):
-		s.Result = recordvalues.Mismatch
+		s.Result = bench.Mismatch
 	default:
 		s.Result = r.value(result)
 	}

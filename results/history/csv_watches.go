@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/table"
+	"nines/results"
 )
 
 // A history of watches has the rows receive and watch, and two further columns for the revisions that
@@ -76,12 +76,12 @@ func (r *row) parseWatcher(s *bench.Sample) (ok bool) {
 // watchesProblem says why the option Watches does not fit the history, or returns "".
 func (b *builder) watchesProblem() string {
 	const levels = "every-change (as etcd), latest-value (as ZooKeeper) or none"
-	switch level := recordvalues.WatchLevel(b.opts.Watches); {
+	switch level := results.WatchLevel(b.opts.Watches); {
 	case b.object != bench.Watches && level != "":
 		return "--watches applies only to a history of watches: remove it"
 	case b.object == bench.Watches && !slices.ContainsFunc(b.samples, func(s bench.Sample) bool { return s.Kind == bench.Watch }):
 		return "the history has no row of the kind watch, which says what a watcher watches: want one for the start of each stream"
-	case b.object != bench.Watches, level == recordvalues.EveryChange, level == recordvalues.LatestValue, level == recordvalues.UncheckedWatches:
+	case b.object != bench.Watches, level == results.EveryChange, level == results.LatestValue, level == results.UncheckedWatches:
 		return ""
 	}
 	return "the history is of watches: pass --watches with what the system guarantees: " + levels

@@ -9,7 +9,6 @@ import (
 
 	"nines/analysis"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // A correct history stays correct wherever its last line is cut.
@@ -92,7 +91,7 @@ func TestDamageThatIsRefused(t *testing.T) {
 		"too many short rows":        {head + strings.Repeat(row, 99) + strings.Repeat("1,n1\n", maxSkipped+1), "h:101"},
 	} {
 		_, err := parseString(c.text, Options{})
-		messagetest.Error(t, messages, name, err, c.position)
+		golden.Error(t, messages, name, err, c.position)
 	}
 }
 

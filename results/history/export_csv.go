@@ -10,10 +10,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/table"
 	"nines/internal/measurement/shard"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -68,13 +66,13 @@ func (h *History) columns(sharded bool) (all []int) {
 		all = append(all, colShard)
 	}
 	all = append(all, colReason)
-	if trialkind.Of(&h.Facts).OnExistingCluster() || h.Facts.Unfinished != nil {
+	if results.KindOf(&h.Facts).OnExistingCluster() || h.Facts.Unfinished != nil {
 		all = append(all, colUnfinished, colDoubtful)
 	}
-	if trialkind.Of(&h.Facts).HasWatchers() {
+	if results.KindOf(&h.Facts).HasWatchers() {
 		all = append(all, colRevision, colThrough)
 	}
-	if trialkind.Of(&h.Facts).ElectsHolder() {
+	if results.KindOf(&h.Facts).ElectsHolder() {
 		all = append(all, colToken, colRevision)
 	}
 	return all
@@ -125,7 +123,7 @@ func (h *History) cell(b []byte, column int, s *bench.Sample, txns map[uint64]*b
 		}
 	case colResult:
 		switch {
-		case recordvalues.IsMismatch(s):
+		case bench.IsMismatch(s):
 			return append(b, "false"...)
 		case record != nil && answered:
 			return append(b, quoted(string(h.csvFormatter().micros(nil, record.Txn, record.Reply)))...)

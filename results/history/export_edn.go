@@ -12,7 +12,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
 )
 
 // Elle reads only transactions, so a history that Elle can check is written without its other
@@ -174,7 +173,7 @@ func (e *ednWriter) complete(op int32, at time.Duration) {
 	e.begin(kind, s, at)
 	if len(found) > 0 {
 		e.line = append(append(e.line, ", :found "...), found...)
-	} else if recordvalues.IsMismatch(s) {
+	} else if bench.IsMismatch(s) {
 		e.line = append(append(e.line, ", :error "...), negativeReasons[s.Kind]...)
 	}
 	e.line = append(e.line, "}\n"...)

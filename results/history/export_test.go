@@ -16,7 +16,6 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/internal/test/property"
 	"nines/results"
 )
@@ -257,7 +256,7 @@ func TestExportOmissions(t *testing.T) {
 	if err != nil || text.Len() > 0 {
 		t.Error(left, err, &text)
 	}
-	messagetest.Check(t, messages, "left out", left, "1")
+	golden.Check(t, messages, "left out", left, "1")
 }
 
 // Nothing is written for a history that cannot be exported.
@@ -277,7 +276,7 @@ func TestUnwritable(t *testing.T) {
 			if !errors.As(err, &refused) || text.Len() > 0 {
 				t.Errorf("%s: %v, and wrote %q", name, err, &text)
 			}
-			messagetest.Error(t, messages, name, err, "7")
+			golden.Error(t, messages, name, err, "7")
 		}
 	}
 }

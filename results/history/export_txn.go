@@ -5,8 +5,6 @@ import (
 	"strconv"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -28,7 +26,7 @@ func (u *Unwritable) Error() string { return u.text }
 // records indexes a history's transactions by ID. It fails if a record is missing or incomplete, or
 // cannot be exported.
 func (h *History) records() (map[uint64]*bench.TxnRecord, error) {
-	if trialkind.Of(&h.Facts).UsesBroker() {
+	if results.KindOf(&h.Facts).UsesBroker() {
 		return nil, unwritable("the history formats have no messages: read %s instead", results.SamplesFile)
 	}
 	txns := byID(h.Txns)
@@ -41,7 +39,7 @@ func (h *History) records() (map[uint64]*bench.TxnRecord, error) {
 		switch {
 		case r == nil:
 			return nil, unwritable("transaction %d has no record of its micro-operations", s.Arg)
-		case recordvalues.IsMismatch(s) && isPoll(r.Txn): // it has no result
+		case bench.IsMismatch(s) && isPoll(r.Txn): // it has no result
 		case s.Outcome == bench.OK && (r.Reply == nil || len(r.Reply.Found) != len(r.Txn.Micros)):
 			return nil, unwritable("the record of transaction %d does not have a result for each micro-operation", s.Arg)
 		}

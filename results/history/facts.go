@@ -7,14 +7,13 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
 // baseFacts returns the Facts that do not depend on the times of the operations.
 func (b *builder) baseFacts() results.Facts {
 	g := guarantees[cmp.Or(b.opts.Check, Strict)]
-	g.Watches = recordvalues.WatchLevel(b.opts.Watches)
+	g.Watches = results.WatchLevel(b.opts.Watches)
 	return results.Facts{
 		Guarantees: g,
 		Schema:     results.Schema, Trial: results.TrialName(b.opts.Name), System: b.opts.Name, Adapter: "recorded elsewhere", Repeat: 1, Host: "elsewhere",

@@ -6,17 +6,15 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/faultpart"
-	"nines/internal/base/faultstages"
 )
 
 func TestShiftMovesEveryTimeOfAFault(t *testing.T) {
 	faultAt := func(at time.Duration) bench.Interval {
 		return bench.Interval{
 			Start: at, Injected: at, HealFrom: at, End: bench.Never,
-			Parts:  []faultpart.Part{{From: at, To: at, End: bench.Never}},
+			Parts:  []bench.FaultPart{{From: at, To: at, End: bench.Never}},
 			Cuts:   []bench.Cut{{From: at, To: at}},
-			Stages: []faultstages.Record{{Start: at}},
+			Stages: []bench.StageRecord{{Start: at}},
 			Operations: []bench.Operation{{
 				Steps: []bench.OperationStep{{Start: at, End: at}}, Triggered: &bench.TriggeredFault{Start: at, End: at},
 			}},

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/table"
 	source "nines/internal/base/text"
 )
@@ -49,7 +48,7 @@ func (n *idTable) countTrailingZeros(text []byte) {
 
 func (n *idTable) id(text []byte) uint64 {
 	text = normalizeNumber(text)
-	if v, ok := parseUint(text); ok && v < recordvalues.Mismatch {
+	if v, ok := parseUint(text); ok && v < bench.Mismatch {
 		if n.hasNumbers = true; len(text) > 15 {
 			n.countTrailingZeros(text)
 		}

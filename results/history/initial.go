@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 )
 
 // inferInitialZero treats 0 as the value of an absent key, as many systems do. It does so if the keys
@@ -82,7 +81,7 @@ func (b *builder) maySwapInitialZero(unwritten func(key uint64, at time.Duration
 		if ok {
 			seen[keyValue{m.Key, value}] = true
 		}
-		if s.Outcome == bench.OK && s.Kind != bench.Transact && !recordvalues.IsMismatch(s) && (m.Kind == bench.Write || value != zero) {
+		if s.Outcome == bench.OK && s.Kind != bench.Transact && !bench.IsMismatch(s) && (m.Kind == bench.Write || value != zero) {
 			keepEarliest(changed, m.Key, s.Done)
 		}
 	})

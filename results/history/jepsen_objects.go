@@ -4,7 +4,6 @@ import (
 	"strconv"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/results/history/edn"
 )
 
@@ -117,7 +116,7 @@ func (j *jepsen) parseStepResult(m *bench.Micro, v, found *edn.Value) (r *bench.
 // extraResult returns the :found field: a result that does not fit in the operation's :value. failed
 // means that the operation had no effect, or cannot have had one.
 func (e *ednWriter) extraResult(s *bench.Sample) (found []byte, failed bool) {
-	if recordvalues.IsMismatch(s) {
+	if bench.IsMismatch(s) {
 		return nil, true
 	}
 	if s.Kind == bench.CAS && s.Outcome == bench.OK && s.Result != s.Expect {

@@ -6,7 +6,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // The same operations give the same history, however a Jepsen test writes them.
@@ -55,7 +54,7 @@ func TestNoProcesses(t *testing.T) {
 		op("invoke", 0, "read", "[0 nil]", 1) + op("ok", 0, "read", "[0 1 2]", 2): "",
 	} {
 		_, err := parseString(text, Options{})
-		messagetest.Error(t, messages, text, err, mentions)
+		golden.Error(t, messages, text, err, mentions)
 	}
 }
 
@@ -105,6 +104,6 @@ func TestAmbiguousOperations(t *testing.T) {
 		`{"process":1,"type":"invoke","f":"read","time":1} {"process":1,"type":"ok","f":`: "h:1:80",
 	} {
 		_, err := parseString(text, Options{})
-		messagetest.Error(t, messages, text, err, mentions)
+		golden.Error(t, messages, text, err, mentions)
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // op formats a Jepsen operation.
@@ -148,7 +147,7 @@ func TestJepsenErrors(t *testing.T) {
 		op("invoke", 0, "txn", "[[:r 1 nil]]", 1) + op("ok", 0, "txn", "nil", 2):      "h:2:41",
 	} {
 		_, err := parseString(text, Options{})
-		messagetest.Error(t, messages, text, err, mentions)
+		golden.Error(t, messages, text, err, mentions)
 	}
 }
 
@@ -229,7 +228,7 @@ func TestReadFaults(t *testing.T) {
 		path := t.TempDir() + "/F"
 		writeText(t, path, text)
 		_, _, err := ReadFaults(path)
-		messagetest.Error(t, messages, text, err, mentions)
+		golden.Error(t, messages, text, err, mentions)
 	}
 }
 
@@ -242,7 +241,7 @@ func TestFaultsWithTotal(t *testing.T) {
 	if err != nil || len(faults) != 2 {
 		t.Errorf("%v, %v", faults, err)
 	}
-	messagetest.Check(t, messages, "a total", strings.Join(notes, "\n"), "F:4 Total")
+	golden.Check(t, messages, "a total", strings.Join(notes, "\n"), "F:4 Total")
 	writeText(t, path, "fault,start_ms,end_ms\n")
 	_, notes, err = ReadFaults(path)
 	if err != nil || len(notes) != 1 {
@@ -251,7 +250,7 @@ func TestFaultsWithTotal(t *testing.T) {
 	messages.Check(t, "no faults", notes[0])
 	writeText(t, path, "fault,start_ms,end_ms\n"+strings.Repeat("kill(n1),1,3\n", maxFaults+1))
 	_, _, err = ReadFaults(path)
-	messagetest.Error(t, messages, "too many", err, "10000")
+	golden.Error(t, messages, "too many", err, "10000")
 }
 
 func TestEmptyFileAndLongPeriod(t *testing.T) {
@@ -259,5 +258,5 @@ func TestEmptyFileAndLongPeriod(t *testing.T) {
 	_, err := newBuilder("history.edn", Options{}).read(strings.NewReader("\n"), 1)
 	messages.Error(t, "an empty EDN file", err)
 	_, err = parseString(op("invoke", 0, "read", "nil", 0), Options{Period: 100_000 * time.Hour})
-	messagetest.Error(t, messages, "a long period", err, "--period")
+	golden.Error(t, messages, "a long period", err, "--period")
 }

@@ -6,7 +6,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
 	"nines/results/history/edn"
 )
 
@@ -94,10 +93,10 @@ func (b *builder) serveNegatives() {
 		existed := known && since < s.Sent
 		switch {
 		case n.meaning < maybeAbsent:
-			s.Outcome, s.Result = bench.OK, recordvalues.Mismatch
+			s.Outcome, s.Result = bench.OK, bench.Mismatch
 			served[n.meaning]++
 		case !registers && s.Kind == bench.CAS:
-			s.Outcome, s.Result = bench.OK, recordvalues.Mismatch
+			s.Outcome, s.Result = bench.OK, bench.Mismatch
 			served[otherValue]++
 		case !registers:
 		case existed && n.meaning == maybeAbsent:
@@ -106,7 +105,7 @@ func (b *builder) serveNegatives() {
 			s.Outcome, s.Result = bench.OK, bench.IdleValue
 			served[keyAbsent]++
 			if s.Kind == bench.CAS && s.Expect == bench.IdleValue { // that result would mean that it swapped
-				s.Result = recordvalues.Mismatch
+				s.Result = bench.Mismatch
 			} else if existed {
 				vanished = append(vanished, n.line)
 			}

@@ -9,7 +9,6 @@ import (
 
 	"nines/analysis"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/results/history/edn"
 )
 
@@ -110,7 +109,7 @@ func TestNegativeResponses(t *testing.T) {
 		"versions and a stale read": {[]string{"write [7 [nil 1]]", "write [7 [nil 2]]", "read [7 [nil nil]] -> ok [7 [1 1]]"}, 0, "illegal", ""},
 	} {
 		h := mustParse(t, sequential(c.ops...), Options{})
-		messagetest.Check(t, messages, name, addedNotes(h, plain), c.values)
+		golden.Check(t, messages, name, addedNotes(h, plain), c.values)
 		forms := map[string]*History{"": h}
 		if len(h.Txns) == 0 {
 			var asCSV, asEDN bytes.Buffer

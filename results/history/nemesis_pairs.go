@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 // A pairing says which nemesis operations inject a fault, and which ones heal it. It maps the :f of each
@@ -36,7 +36,7 @@ func parsePairing(text string, names []string) (pairing, error) {
 		}
 		for _, name := range []string{start, end} {
 			if !slices.Contains(names, name) {
-				return nil, fmt.Errorf("--nemesis: %w", bench.UnknownName("nemesis operation", name, names))
+				return nil, fmt.Errorf("--nemesis: %w", suggest.Unknown("nemesis operation", name, names))
 			}
 		}
 		p[start] = append(p[start], end)

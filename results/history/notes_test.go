@@ -6,14 +6,13 @@ import (
 	"testing"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func notesText(h *History) string { return strings.Join(h.Facts.Elsewhere.Notes, "\n") }
 
 // notesWith returns the notes that mention a value.
 func notesWith(notes, value string) []string {
-	return slices.DeleteFunc(strings.Split(notes, "\n"), func(note string) bool { return !messagetest.Mentions(note, value) })
+	return slices.DeleteFunc(strings.Split(notes, "\n"), func(note string) bool { return !golden.Mentions(note, value) })
 }
 
 // addedNotes returns the notes of a history that a plain one does not have.
@@ -29,6 +28,6 @@ func addedNotes(h, plain *History) string {
 func checkNotes(t *testing.T, messages *golden.Messages, name, notes, values string) {
 	t.Helper()
 	if first, _, _ := strings.Cut(values, " "); first != "" {
-		messagetest.Check(t, messages, name, strings.Join(notesWith(notes, first), "\n"), values)
+		golden.Check(t, messages, name, strings.Join(notesWith(notes, first), "\n"), values)
 	}
 }

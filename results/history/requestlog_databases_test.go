@@ -10,7 +10,6 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // pgbenchRow formats a transaction that ends at a Unix time in ms.
@@ -222,7 +221,7 @@ func TestAggregatesAreRefused(t *testing.T) {
 		{"wrk", "Running 30s test @ http://127.0.0.1:8080/\n"},
 	} {
 		_, err := parseString(c.text, Options{})
-		messagetest.Error(t, messages, c.text, err, c.tool)
+		golden.Error(t, messages, c.text, err, c.tool)
 		if _, err := parseString(c.text, Options{Columns: "start=1,latency=2:ms"}); err == nil || !strings.Contains(err.Error(), c.tool) {
 			t.Errorf("%q with --columns: %v", c.text, err)
 		}

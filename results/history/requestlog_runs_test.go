@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func TestInvalidRows(t *testing.T) {
@@ -65,7 +64,7 @@ func TestCutOffEncodings(t *testing.T) {
 		if len(h.Samples) != visits {
 			t.Errorf("%s: %d requests", name, len(h.Samples))
 		}
-		messagetest.Check(t, messages, name, notesText(h), "50")
+		golden.Check(t, messages, name, notesText(h), "50")
 	}
 }
 
@@ -78,7 +77,7 @@ func TestAppendedRuns(t *testing.T) {
 	hey := "response-time,status-code,offset\n" + eachVisit(func(at int, _ bool) string { return fmt.Sprintf("0.012,200,%g\n", float64(at-logStart)/1000) })
 	for name, text := range map[string]string{"eleven days": earlier(11 * 24 * hour), "the same offsets": hey + hey} {
 		_, err := parseString(text, Options{})
-		messagetest.Error(t, messages, name, err, "--run 2")
+		golden.Error(t, messages, name, err, "--run 2")
 		for run := 1; run <= 2; run++ {
 			if s, _ := analyzeLog(t, text, Options{Run: run}); s.Counts.Due != visits {
 				t.Errorf("%s: run %d has %d requests", name, run, s.Counts.Due)
@@ -92,7 +91,7 @@ func TestAppendedRuns(t *testing.T) {
 	}
 	checkNotes(t, messages, "both runs", notes, "50 2")
 	_, err := parseString(earlier(hour), Options{Run: 3})
-	messagetest.Error(t, messages, "a third run", err, "3")
+	golden.Error(t, messages, "a third run", err, "3")
 	// Two load generators that ran at the same time are one run.
 	s, notes = analyzeLog(t, jtlHeader+eachVisit(orders)+jtlHeader+eachVisit(orders), Options{})
 	if s.Counts.Due != 2*visits || !hasOutage(s.Gaps) || strings.Contains(notes, "--run") {
@@ -187,7 +186,7 @@ func TestUnrecognizedFiles(t *testing.T) {
 		`::1 - - [02/Feb/2026:02:40:00 +0000] "GET / HTTP/1.1" 200 5` + "\n",
 	} {
 		_, err := parseString(text, Options{})
-		messagetest.Error(t, messages, text, err, "--columns")
+		golden.Error(t, messages, text, err, "--columns")
 		if strings.Contains(fmt.Sprint(err), "\n") {
 			t.Errorf("%q: %v; want one message", text, err)
 		}

@@ -9,7 +9,6 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // logSamples holds the same two requests in each log format: one that succeeds after 20 ms, and one that
@@ -98,7 +97,7 @@ func TestLogErrors(t *testing.T) {
 		{"{\n\"metrics\": {\"http_req_duration\": {}}}", "", ""},
 	} {
 		_, err := parseString(c.text, Options{Columns: c.columns})
-		messagetest.Error(t, messages, fmt.Sprintf("%q with %q", c.text, c.columns), err, c.mentions)
+		golden.Error(t, messages, fmt.Sprintf("%q with %q", c.text, c.columns), err, c.mentions)
 	}
 	_, err := parseString(log, Options{Columns: mapping, Check: Strict})
 	messages.Error(t, "a check of a log", err)

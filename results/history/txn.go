@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/table"
 	"nines/results/history/edn"
 )
@@ -200,7 +199,7 @@ func (r *row) transaction(s *bench.Sample) (ok bool) {
 		return true
 	}
 	if isPoll(t) && bytes.EqualFold(r.cells[colResult], []byte("false")) {
-		s.Result = recordvalues.Mismatch
+		s.Result = bench.Mismatch
 		return true
 	}
 	answer, err := parseCell(r.cells[colResult])

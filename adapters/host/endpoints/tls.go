@@ -7,7 +7,7 @@ import (
 	"os"
 	"strconv"
 
-	"nines/adapters/internal/authorities"
+	"nines/adapters/internal/connstring"
 )
 
 // caVariables are the suffixes of the variables that can name the CA certificate file.
@@ -23,7 +23,7 @@ func TLS(prefix string, get func(name string) string) (*tls.Config, error) {
 // RootedTLS is like [TLS] for a product whose own client uses OpenSSL, which trusts no intermediate authority without
 // its root.
 func RootedTLS(prefix string, get func(name string) string) (*tls.Config, error) {
-	return readTLS(prefix, get, authorities.Rooted)
+	return readTLS(prefix, get, connstring.Rooted)
 }
 
 func readAuthorities(file string) (*x509.CertPool, error) {

@@ -9,9 +9,7 @@ import (
 	"nines/adapters/host/inproc/internal/cpu"
 	"nines/adapters/replica"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
-	"nines/internal/load/cpufault"
-	"nines/internal/load/ownfiles"
+	"nines/results"
 )
 
 // giveCPU sets up the queue and the timers of a new node. On goroutines without a model of CPU time it needs neither.
@@ -69,8 +67,8 @@ func (c *Cluster) cpuCaps() (caps chaos.Caps) {
 // Excuse implements [chaos.Excuser].
 func (c *Cluster) Excuse(lacks chaos.Caps) error {
 	virtual := c.agenda != nil || c.cfg.Idle != nil
-	nodes := cpufault.Cluster{System: ^c.cfg.Lacks, Virtual: virtual, Modeled: !c.cfg.CPUCosts.Free()}
-	return cmp.Or(ownfiles.Refusal(c.cfg.OwnFiles, lacks), nodes.Refusal(lacks))
+	nodes := chaos.CPUCluster{System: ^c.cfg.Lacks, Virtual: virtual, Modeled: !c.cfg.CPUCosts.Free()}
+	return cmp.Or(chaos.OwnFilesRefusal(c.cfg.OwnFiles, lacks), nodes.Refusal(lacks))
 }
 
 // Excuse implements [chaos.Excuser].
@@ -146,19 +144,19 @@ func (n *node) resume() {
 }
 
 // ModeledCPU returns the work so far of every node, including the spares, or nil if CPU time is free.
-func (c *Cluster) ModeledCPU() (all []recordvalues.NodeCPU) {
+func (c *Cluster) ModeledCPU() (all []results.NodeCPU) {
 	if c.cfg.CPUCosts.Free() {
 		return nil
 	}
 	for _, name := range slices.Concat(c.cfg.Nodes, c.spares) {
 		u := c.nodes[name].cpu.Usage()
-		all = append(all, recordvalues.NodeCPU{Node: name, Used: u.Used, Busy: u.Busy, Dropped: u.Dropped})
+		all = append(all, results.NodeCPU{Node: name, Used: u.Used, Busy: u.Busy, Dropped: u.Dropped})
 	}
 	return all
 }
 
 // ModeledCPU is like [Cluster.ModeledCPU].
-func (q *Queued) ModeledCPU() (all []recordvalues.NodeCPU) {
+func (q *Queued) ModeledCPU() (all []results.NodeCPU) {
 	q.on.View(func() { all = q.c.ModeledCPU() })
 	return all
 }

@@ -9,11 +9,11 @@ import (
 
 	"nines/adapters/host/inproc"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // withQueued runs a test on a cluster of the system primary, with a node that serves and one that forwards.
-func withQueued(t *testing.T, costs recordvalues.CPUCosts, test func(*testing.T, *inproc.Queued)) {
+func withQueued(t *testing.T, costs results.CPUCosts, test func(*testing.T, *inproc.Queued)) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg := config(t, "n1", "n2")
 		cfg.CPUCosts, cfg.Idle = costs, synctest.Wait
@@ -45,7 +45,7 @@ func within(q *inproc.Queued, timeout time.Duration, node string, session uint64
 
 func TestAbandonedRequestIsStillServed(t *testing.T) {
 	for _, node := range []string{"n1", "n2"} {
-		withQueued(t, recordvalues.CPUCosts{PerRequest: time.Second}, func(t *testing.T, q *inproc.Queued) {
+		withQueued(t, results.CPUCosts{PerRequest: time.Second}, func(t *testing.T, q *inproc.Queued) {
 			if _, err := within(q, time.Millisecond, node, 7, bench.Write); bench.OutcomeOf(err) != bench.Unknown {
 				t.Errorf("a write to %s that waited in its queue ended with %v, want an unknown outcome", node, err)
 			}
@@ -62,7 +62,7 @@ func TestAbandonedRequestIsStillServed(t *testing.T) {
 
 // The forwarding node repeats its request before the slow one gets to it.
 func TestResentForwardedRequestCostsNothing(t *testing.T) {
-	withQueued(t, recordvalues.CPUCosts{PerRequest: time.Second, PerMessage: time.Millisecond}, func(t *testing.T, q *inproc.Queued) {
+	withQueued(t, results.CPUCosts{PerRequest: time.Second, PerMessage: time.Millisecond}, func(t *testing.T, q *inproc.Queued) {
 		_, err := within(q, time.Minute, "n2", 1, bench.Write)
 		succeed(t, err)
 		if messages, used := q.Cost().Messages, q.ModeledCPU()[0].Used; messages < 3 || used != time.Second+time.Millisecond {
@@ -72,7 +72,7 @@ func TestResentForwardedRequestCostsNothing(t *testing.T) {
 }
 
 func TestPausedNodeServesNothingUntilEveryPauseHasEnded(t *testing.T) {
-	withQueued(t, recordvalues.CPUCosts{}, func(t *testing.T, q *inproc.Queued) {
+	withQueued(t, results.CPUCosts{}, func(t *testing.T, q *inproc.Queued) {
 		go func() { // during the fsync
 			time.Sleep(time.Millisecond / 2)
 			if err := errors.Join(q.Pause("n1"), q.Pause("n1")); err != nil {
@@ -102,7 +102,7 @@ func TestPausedNodeCanEndAndThenRuns(t *testing.T) {
 		"crash": (*inproc.Queued).Crash,
 		"stop":  func(q *inproc.Queued, node string) error { return q.Stop(context.Background(), node) },
 	} {
-		withQueued(t, recordvalues.CPUCosts{}, func(t *testing.T, q *inproc.Queued) {
+		withQueued(t, results.CPUCosts{}, func(t *testing.T, q *inproc.Queued) {
 			ended := make(chan error, 2)
 			write := func(session uint64) {
 				_, err := within(q, time.Minute, "n1", session, bench.Write)

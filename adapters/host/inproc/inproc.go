@@ -24,15 +24,11 @@ import (
 
 	"nines/adapters/disk"
 	"nines/adapters/host"
-	"nines/adapters/host/inproc/internal/lineage"
-	"nines/adapters/host/inproc/internal/nodedirs"
 	"nines/adapters/link"
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/eventloop"
-	"nines/internal/base/stagger"
-	"nines/internal/load/ownfiles"
 )
 
 // Caps is the set of faults that this host supports.
@@ -52,7 +48,7 @@ type Cluster struct {
 	spares     []string
 	failpoints failpoints
 	agenda     *eventloop.Loop // nil if the nodes run on goroutines
-	dirs       *nodedirs.Root  // nil unless the nodes have their own files
+	dirs       *nodeDirs       // nil unless the nodes have their own files
 
 	// changing serializes membership changes. It is polled, because a change takes long, and blocking
 	// on a mutex would stop virtual time.
@@ -87,9 +83,9 @@ func start(cfg Config, open replica.Open, on *eventloop.Loop) (*Cluster, error) 
 		return nil, fmt.Errorf("start a cluster: %w", err)
 	}
 	c.fabric = fabric
-	var turns *stagger.Schedule
+	var turns *eventloop.Stagger
 	if cfg.Staggered && on == nil { // histories on an event loop repeat exactly, and must not change
-		turns = new(stagger.Schedule)
+		turns = new(eventloop.Stagger)
 	}
 	for i, name := range slices.Concat(cfg.Nodes, c.spares) {
 		c.nodes[name] = &node{name: name, rand: rand.New(rand.NewPCG(cfg.Seed, uint64(i)+1)), turn: turns.NewTurn()}
@@ -97,7 +93,7 @@ func start(cfg Config, open replica.Open, on *eventloop.Loop) (*Cluster, error) 
 		c.giveCPU(c.nodes[name])
 	}
 	if cfg.OwnFiles {
-		if c.dirs, err = nodedirs.New(cfg.Disk.Dir); err != nil {
+		if c.dirs, err = newNodeDirs(cfg.Disk.Dir); err != nil {
 			return nil, errors.Join(fmt.Errorf("create the directories of the nodes: %w", err), c.Close())
 		}
 	}
@@ -137,7 +133,7 @@ func (c *Cluster) Caps() chaos.Caps {
 	caps := Caps&^(chaos.CanTransfer|chaos.CanMember) | c.optional | chaos.CanHostDown | c.cpuCaps()
 	caps &^= c.cfg.Lacks
 	if c.cfg.OwnFiles {
-		caps &^= ownfiles.Lacks
+		caps &^= chaos.OwnFilesLack
 	}
 	if len(c.cfg.Nodes) == 1 {
 		caps &^= chaos.CanLink | chaos.CanLead | chaos.CanDouble | chaos.CanAppend | chaos.CanTransfer | chaos.CanMember
@@ -185,11 +181,11 @@ func (c *Cluster) Status(name string) bench.Status {
 // FirstDifference returns the lowest log index at which the commands that led to two digests differ. It returns 0 if
 // the nodes do not call [replica.Env.Trace], or have applied too many commands since.
 func (c *Cluster) FirstDifference(a, b uint64) uint64 {
-	var logs []*lineage.Log
+	var logs []*lineage
 	for _, n := range c.nodes {
 		logs = append(logs, &n.applied)
 	}
-	return lineage.FirstDifference(logs, a, b)
+	return firstDifference(logs, a, b)
 }
 
 // Cost implements [bench.Coster].

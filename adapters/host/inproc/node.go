@@ -12,11 +12,9 @@ import (
 	"nines/adapters/clock"
 	"nines/adapters/disk"
 	"nines/adapters/host/inproc/internal/cpu"
-	"nines/adapters/host/inproc/internal/lineage"
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/internal/base/eventloop"
-	"nines/internal/base/stagger"
 )
 
 // A node holds the state that survives restarts of its replica.
@@ -25,7 +23,7 @@ type node struct {
 	clock  clock.Clock
 	rand   *rand.Rand
 	port   endpoint                       // used by the running replica
-	turn   *stagger.Turn                  // nil unless the cluster is staggered
+	turn   *eventloop.Turn                // nil unless the cluster is staggered
 	server atomic.Pointer[replica.Server] // nil while the node is down
 	dying  atomic.Bool                    // the node is being killed, so its events, such as disk errors, are dropped
 
@@ -33,7 +31,7 @@ type node struct {
 	removed     atomic.Bool   // the node is not a member and is not running
 
 	store   *disk.Store // used by the running replica
-	applied lineage.Log // of all its replicas
+	applied lineage     // of all its replicas
 
 	cpu    *cpu.CPU         // nil if the node runs on goroutines and CPU time is free
 	timers *eventloop.Group // nil if the node runs on goroutines

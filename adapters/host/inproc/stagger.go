@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/adapters/link"
-	"nines/internal/base/stagger"
+	"nines/internal/base/eventloop"
 )
 
 // An endpoint is the connection of a running replica to its links.
@@ -28,7 +28,7 @@ func (c *Cluster) attach(n *node) (endpoint, error) {
 // A staggeredEndpoint holds arriving messages back until the node's turn, and keeps their order.
 type staggeredEndpoint struct {
 	*link.Endpoint
-	turn *stagger.Turn
+	turn *eventloop.Turn
 
 	mu       sync.Mutex // never held during a delivery
 	held     []func()

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/adapters/link"
-	"nines/internal/base/stagger"
+	"nines/internal/base/eventloop"
 )
 
 func TestStaggeredBroadcast(t *testing.T) {
@@ -23,7 +23,7 @@ func TestStaggeredBroadcast(t *testing.T) {
 			payload any
 			after   time.Duration
 		}
-		var turns stagger.Schedule
+		var turns eventloop.Stagger
 		began, arrivals, ports := time.Now(), make(chan arrival, 10), map[string]endpoint{}
 		for _, name := range names {
 			if ports[name], err = (&Cluster{fabric: fabric}).attach(&node{name: name, turn: turns.NewTurn()}); err != nil {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // Network and disk faults use Chaos Mesh, if it is installed, with one object per affected link or disk.
@@ -25,7 +25,9 @@ const (
 )
 
 // meshKind returns the API resource of a Chaos Mesh kind.
-func meshKind(kind string) api.Kind { return api.Kind{Group: meshGroup, Plural: strings.ToLower(kind)} }
+func meshKind(kind string) kube.Kind {
+	return kube.Kind{Group: meshGroup, Plural: strings.ToLower(kind)}
+}
 
 // findMesh returns the Chaos Mesh kinds that the user can list.
 func (s *Site) findMesh(ctx context.Context) []string {
@@ -41,18 +43,18 @@ const faultAnnotation = "nines/hurts"
 const requestTimeout = 5 * time.Second
 
 // networkChaosSpec translates a link fault to the spec of a NetworkChaos.
-func networkChaosSpec(f chaos.LinkFault) (api.Object, error) {
+func networkChaosSpec(f chaos.LinkFault) (kube.Object, error) {
 	const independent = "0" // no correlation with the previous packet
 	switch f {
 	case chaos.LinkFault{Cut: true}:
-		return api.Object{"action": "partition"}, nil
+		return kube.Object{"action": "partition"}, nil
 	case chaos.LinkFault{Delay: f.Delay, Jitter: f.Jitter}:
-		return api.Object{"action": "delay", "delay": api.Object{"latency": milliseconds(f.Delay), "jitter": milliseconds(f.Jitter), "correlation": independent}}, nil
+		return kube.Object{"action": "delay", "delay": kube.Object{"latency": milliseconds(f.Delay), "jitter": milliseconds(f.Jitter), "correlation": independent}}, nil
 	case chaos.LinkFault{Loss: f.Loss}:
-		return api.Object{"action": "loss", "loss": api.Object{"loss": strconv.FormatFloat(100*f.Loss, 'f', -1, 32), "correlation": independent}}, nil
+		return kube.Object{"action": "loss", "loss": kube.Object{"loss": strconv.FormatFloat(100*f.Loss, 'f', -1, 32), "correlation": independent}}, nil
 	case chaos.LinkFault{Rate: f.Rate}:
 		backlog := int64(chaos.Backlog.Seconds() * float64(f.Rate))
-		return api.Object{"action": "bandwidth", "bandwidth": api.Object{"rate": fmt.Sprint(f.Rate, "bps"), "limit": max(1, backlog), "buffer": 10000}}, nil
+		return kube.Object{"action": "bandwidth", "bandwidth": kube.Object{"rate": fmt.Sprint(f.Rate, "bps"), "limit": max(1, backlog), "buffer": 10000}}, nil
 	}
 	return nil, fmt.Errorf("%v: Chaos Mesh has no such fault", f)
 }
@@ -63,7 +65,7 @@ func (s *Site) HurtLink(from, to string, f chaos.LinkFault) (func() chaos.LinkHa
 	if err != nil {
 		return nil, err
 	}
-	spec["direction"], spec["target"] = "to", api.Object{"mode": "all", "selector": s.selector(to)}
+	spec["direction"], spec["target"] = "to", kube.Object{"mode": "all", "selector": s.selector(to)}
 	heal, err := s.createChaos(networkChaos, from, spec, fmt.Sprintf("link %s -> %s (%v)", from, to, f))
 	if err != nil {
 		return nil, err
@@ -76,7 +78,7 @@ func (s *Site) HurtDisk(node string, f chaos.DiskFault) (func() chaos.DiskHarm, 
 	if f != (chaos.DiskFault{SyncDelay: f.SyncDelay}) {
 		return nil, fmt.Errorf("%v: Chaos Mesh has no such fault", f)
 	}
-	heal, err := s.createChaos(ioChaos, node, api.Object{
+	heal, err := s.createChaos(ioChaos, node, kube.Object{
 		"action": "latency", "delay": milliseconds(f.SyncDelay), "methods": []string{"fsync", "fsyncdir"}, "percent": 100,
 		"containerNames": []string{"server"}, "volumePath": dataDir,
 	}, fmt.Sprintf("disk of %s (%v)", node, f))
@@ -86,21 +88,21 @@ func (s *Site) HurtDisk(node string, f chaos.DiskFault) (func() chaos.DiskHarm, 
 	return func() chaos.DiskHarm { heal(); return chaos.DiskHarm{Uncounted: true} }, nil
 }
 
-func (s *Site) selector(node string) api.Object {
-	return api.Object{"pods": api.Object{s.api.Namespace: []string{s.pods[node]}}}
+func (s *Site) selector(node string) kube.Object {
+	return kube.Object{"pods": kube.Object{s.api.Namespace: []string{s.pods[node]}}}
 }
 
 // createChaos creates a Chaos Mesh object for the pod of a node, and returns when it is in effect.
 // [Site.Hurts] reports it with the given description.
-func (s *Site) createChaos(kind, node string, spec api.Object, description string) (heal func(), err error) {
+func (s *Site) createChaos(kind, node string, spec kube.Object, description string) (heal func(), err error) {
 	spec["mode"], spec["selector"] = "all", s.selector(node)
 	s.mu.Lock()
 	s.faults++
 	name := fmt.Sprintf("%s-%d", s.name, s.faults)
 	s.mu.Unlock()
-	o := api.Object{
+	o := kube.Object{
 		"apiVersion": meshGroup, "kind": kind, "spec": spec,
-		"metadata": api.Object{"name": name, "labels": labels(s.name), "ownerReferences": s.owner, "annotations": api.Object{faultAnnotation: description}},
+		"metadata": kube.Object{"name": name, "labels": labels(s.name), "ownerReferences": s.owner, "annotations": kube.Object{faultAnnotation: description}},
 	}
 	requested := time.Now()
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)

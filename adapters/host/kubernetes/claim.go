@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // startedBy is the annotation of a Job that names the pod that claimed it.
@@ -22,7 +22,7 @@ func (c *Cluster) ClaimJob(ctx context.Context, name, pod string) error {
 				Annotations                        map[string]string
 			}
 		}
-		if err := c.api.Get(ctx, api.Jobs, name, nil, &job); err != nil {
+		if err := c.api.Get(ctx, kube.Jobs, name, nil, &job); err != nil {
 			return err
 		}
 		if first, claimed := job.Metadata.Annotations[startedBy]; claimed {
@@ -32,10 +32,10 @@ func (c *Cluster) ClaimJob(ctx context.Context, name, pod string) error {
 			return errors.New("the Job is being deleted")
 		}
 		// With the resource version, the patch fails if anything has changed the Job since it was read.
-		err := c.api.Merge(ctx, api.Jobs, name, api.Object{
-			"metadata": api.Object{"resourceVersion": job.Metadata.ResourceVersion, "annotations": api.Object{startedBy: pod}},
+		err := c.api.Merge(ctx, kube.Jobs, name, kube.Object{
+			"metadata": kube.Object{"resourceVersion": job.Metadata.ResourceVersion, "annotations": kube.Object{startedBy: pod}},
 		})
-		if status := (*api.StatusError)(nil); !errors.As(err, &status) || status.Code != http.StatusConflict {
+		if status := (*kube.StatusError)(nil); !errors.As(err, &status) || status.Code != http.StatusConflict {
 			return err
 		}
 	}

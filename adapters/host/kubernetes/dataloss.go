@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"nines/chaos"
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // An ending is what a fault ends: a whole pod, or only its server.
-type ending func(*api.Pod) (loss string)
+type ending func(*kube.Pod) (loss string)
 
 // CheckDataLoss returns the selected pods that one of the faults would leave without their data. It fails if there
 // are any, unless [Cluster.AcceptDataLoss] is set. All pods count, because any may be a target later. It only reads.
@@ -24,9 +24,9 @@ func (c *Cluster) CheckDataLoss(ctx context.Context, t *Theirs, faults []chaos.F
 		var ends ending
 		switch {
 		case f.Needs()&chaos.CanReplace != 0:
-			ends = (*api.Pod).LossOnReplacement
+			ends = (*kube.Pod).LossOnReplacement
 		case f.Needs()&(chaos.CanCrash|chaos.CanStop) != 0 && t.Program != "":
-			ends = (*api.Pod).LossOnRestart
+			ends = (*kube.Pod).LossOnRestart
 		default:
 			continue
 		}
@@ -44,7 +44,7 @@ func (c *Cluster) CheckDataLoss(ctx context.Context, t *Theirs, faults []chaos.F
 
 // guardData returns an error if a user's pod would lose its data, unless that is accepted. Each injection
 // asks again, because a pod's replacement can have other volumes.
-func (c *Cluster) guardData(pods []*api.Pod, ends ending) error {
+func (c *Cluster) guardData(pods []*kube.Pod, ends ending) error {
 	var losses []string
 	for _, p := range pods {
 		if why := ends(p); why != "" {

@@ -10,7 +10,7 @@ import (
 
 	"nines/chaos"
 	"nines/internal/base/humanize"
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // A notYet is the reason why a fault cannot be injected now. Nothing has been changed, so the fault
@@ -38,9 +38,9 @@ func (d disrupter) ignores(budget string) bool {
 }
 
 // admit returns an error unless all these pods may be replaced at once.
-func (d disrupter) admit(ctx context.Context, how chaos.Replacement, pods []*api.Pod) error {
+func (d disrupter) admit(ctx context.Context, how chaos.Replacement, pods []*kube.Pod) error {
 	if d.theirs != nil {
-		if err := d.guardData(pods, (*api.Pod).LossOnReplacement); err != nil {
+		if err := d.guardData(pods, (*kube.Pod).LossOnReplacement); err != nil {
 			return err
 		}
 	}
@@ -50,16 +50,16 @@ func (d disrupter) admit(ctx context.Context, how chaos.Replacement, pods []*api
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	budgets, err := d.api.Budgets(ctx)
-	if api.HasStatus(err, http.StatusForbidden, http.StatusNotFound) {
+	if kube.HasStatus(err, http.StatusForbidden, http.StatusNotFound) {
 		if d.theirs == nil || d.ignores(AllBudgets) { // the API server still checks evictions
 			return nil
 		}
 		return fmt.Errorf("cannot check the disruption budgets: %w: grant the RBAC permission list poddisruptionbudgets.policy; %s", err, withoutBudgets)
 	}
-	budgets = slices.DeleteFunc(budgets, func(b *api.Budget) bool {
+	budgets = slices.DeleteFunc(budgets, func(b *kube.Budget) bool {
 		return d.ignores(b.Metadata.Name) && !evicts(how) || readyIn(b, pods) == 0
 	})
-	var all []*api.Pod
+	var all []*kube.Pod
 	if err == nil && len(budgets) > 0 {
 		all, err = d.pods(ctx, "")
 	}
@@ -77,7 +77,7 @@ func (d disrupter) admit(ctx context.Context, how chaos.Replacement, pods []*api
 // readError wraps the error of a failed API read. Every error except a lack of permissions is treated as
 // transient, so the fault is retried.
 func readError(what string, err error) error {
-	if err = fmt.Errorf("%s: %w", what, err); api.HasStatus(err, http.StatusUnauthorized, http.StatusForbidden) {
+	if err = fmt.Errorf("%s: %w", what, err); kube.HasStatus(err, http.StatusUnauthorized, http.StatusForbidden) {
 		return err
 	}
 	return notYet{err}
@@ -86,7 +86,7 @@ func readError(what string, err error) error {
 func evicts(how chaos.Replacement) bool { return how == chaos.Evicted || how == chaos.Drained }
 
 // readyIn counts the ready pods that a budget covers.
-func readyIn(b *api.Budget, pods []*api.Pod) (n int) {
+func readyIn(b *kube.Budget, pods []*kube.Pod) (n int) {
 	for _, p := range pods {
 		if p.Ready() && b.Covers(p) {
 			n++
@@ -97,7 +97,7 @@ func readyIn(b *api.Budget, pods []*api.Pod) (n int) {
 
 // checkBudget returns an error if a disruption budget forbids the loss of pods. ready is the number of
 // its pods that are ready now, because the budget's status lags behind an earlier deletion.
-func checkBudget(b *api.Budget, how chaos.Replacement, pods []*api.Pod, ready int) error {
+func checkBudget(b *kube.Budget, how chaos.Replacement, pods []*kube.Pod, ready int) error {
 	name, cost, spare := b.Metadata.Name, readyIn(b, pods), ready-b.Status.DesiredHealthy
 	refusal := fmt.Sprintf("PodDisruptionBudget %s does not allow the loss of %s", name, podNames(pods))
 	switch {
@@ -115,7 +115,7 @@ func checkBudget(b *api.Budget, how chaos.Replacement, pods []*api.Pod, ready in
 
 // disrupt deletes or evicts pods. If the first pod has changed since it was read, the fault is
 // postponed, so that its targets are chosen again.
-func (d disrupter) disrupt(ctx context.Context, how chaos.Replacement, pods []*api.Pod) error {
+func (d disrupter) disrupt(ctx context.Context, how chaos.Replacement, pods []*kube.Pod) error {
 	for i, p := range pods {
 		if i > 0 { // the loss of the first pod may modify the others
 			p = p.AnyVersion()
@@ -125,7 +125,7 @@ func (d disrupter) disrupt(ctx context.Context, how chaos.Replacement, pods []*a
 		case err == nil:
 		case i > 0:
 			return fmt.Errorf("pod %s, after removing %s: %w", p.Metadata.Name, podNames(pods[:i]), err)
-		case api.HasStatus(err, http.StatusConflict, http.StatusNotFound, http.StatusTooManyRequests):
+		case kube.HasStatus(err, http.StatusConflict, http.StatusNotFound, http.StatusTooManyRequests):
 			return notYet{fmt.Errorf("pod %s: %w", p.Metadata.Name, err)}
 		default:
 			return fmt.Errorf("pod %s: %w", p.Metadata.Name, err)
@@ -134,7 +134,7 @@ func (d disrupter) disrupt(ctx context.Context, how chaos.Replacement, pods []*a
 	return nil
 }
 
-func (d disrupter) remove(ctx context.Context, how chaos.Replacement, p *api.Pod) error {
+func (d disrupter) remove(ctx context.Context, how chaos.Replacement, p *kube.Pod) error {
 	ctx, cancel := context.WithTimeout(ctx, admissionTimeout)
 	defer cancel()
 	if evicts(how) {
@@ -146,11 +146,11 @@ func (d disrupter) remove(ctx context.Context, how chaos.Replacement, p *api.Pod
 // admissionTimeout limits a request that may have to pass admission webhooks.
 const admissionTimeout = 6 * requestTimeout
 
-func namesOf(pods []*api.Pod) (names []string) {
+func namesOf(pods []*kube.Pod) (names []string) {
 	for _, p := range pods {
 		names = append(names, p.Metadata.Name)
 	}
 	return names
 }
 
-func podNames(pods []*api.Pod) string { return strings.Join(namesOf(pods), ", ") }
+func podNames(pods []*kube.Pod) string { return strings.Join(namesOf(pods), ", ") }

@@ -7,7 +7,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/chaos"
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // A drain affects only the trial's pods. A guard pod with an anti-affinity to them is placed on the
@@ -17,13 +17,13 @@ import (
 // guardOf returns the name of the guard that takes the place of a pod.
 func guardOf(pod string) string { return pod + "-guard" }
 
-func (s *Site) drain(ctx context.Context, pods []*api.Pod) error {
+func (s *Site) drain(ctx context.Context, pods []*kube.Pod) error {
 	for _, p := range pods {
 		guard, err := s.guard(p.Metadata.Name, p.Spec.NodeName)
 		if err != nil {
 			return err
 		}
-		if err := s.api.Create(ctx, api.Pods, guard, nil); err != nil {
+		if err := s.api.Create(ctx, kube.Pods, guard, nil); err != nil {
 			return err
 		}
 	}
@@ -31,12 +31,12 @@ func (s *Site) drain(ctx context.Context, pods []*api.Pod) error {
 }
 
 // undrain deletes the guards, so that the pods can return. It does so even if ctx is done.
-func (s *Site) undrain(ctx context.Context, pods []*api.Pod) error {
+func (s *Site) undrain(ctx context.Context, pods []*kube.Pod) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 	defer cancel()
 	var all error
 	for _, p := range pods {
-		all = errors.Join(all, s.api.Remove(ctx, api.Pods, guardOf(p.Metadata.Name)))
+		all = errors.Join(all, s.api.Remove(ctx, kube.Pods, guardOf(p.Metadata.Name)))
 	}
 	return all
 }
@@ -52,28 +52,28 @@ func GuardManifest(name string, w Workload) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	delete(guard["metadata"].(api.Object), "ownerReferences") // as in the other objects, the owner does not exist yet
+	delete(guard["metadata"].(kube.Object), "ownerReferences") // as in the other objects, the owner does not exist yet
 	text, err := yaml.Marshal(guard)
 	return string(text), err
 }
 
 // guard returns the pod that takes the place of another on a Kubernetes node.
-func (s *Site) guard(pod, machine string) (api.Object, error) {
-	return s.overlay.Apply(api.Object{
+func (s *Site) guard(pod, machine string) (kube.Object, error) {
+	return s.overlay.Apply(kube.Object{
 		"apiVersion": "v1", "kind": "Pod",
-		"metadata": api.Object{
+		"metadata": kube.Object{
 			"name": guardOf(pod), "ownerReferences": s.owner,
-			"labels": api.Object{"app.kubernetes.io/managed-by": "nines", partOf: s.name, "app.kubernetes.io/component": "guard"},
+			"labels": kube.Object{"app.kubernetes.io/managed-by": "nines", partOf: s.name, "app.kubernetes.io/component": "guard"},
 		},
-		"spec": api.Object{
+		"spec": kube.Object{
 			"nodeName": machine, "terminationGracePeriodSeconds": 0, "automountServiceAccountToken": false,
 			"securityContext": s.security,
-			"affinity": api.Object{"podAntiAffinity": api.Object{"requiredDuringSchedulingIgnoredDuringExecution": []api.Object{{
-				"topologyKey": "kubernetes.io/hostname", "labelSelector": api.Object{"matchLabels": s.match},
+			"affinity": kube.Object{"podAntiAffinity": kube.Object{"requiredDuringSchedulingIgnoredDuringExecution": []kube.Object{{
+				"topologyKey": "kubernetes.io/hostname", "labelSelector": kube.Object{"matchLabels": s.match},
 			}}}},
-			"containers": []api.Object{{
+			"containers": []kube.Object{{
 				"name": "guard", "image": s.tools, "command": []string{"/bin/busybox", "sleep", "2147483647"},
-				"securityContext": api.Object{"allowPrivilegeEscalation": false, "capabilities": api.Object{"drop": []string{"ALL"}}},
+				"securityContext": kube.Object{"allowPrivilegeEscalation": false, "capabilities": kube.Object{"drop": []string{"ALL"}}},
 			}},
 		},
 	})

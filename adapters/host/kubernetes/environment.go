@@ -5,7 +5,7 @@ import (
 	"os"
 	"regexp"
 
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // defaultUser is the user and group of the pods if neither the cluster nor the overlay chooses one. The
@@ -13,8 +13,8 @@ import (
 const defaultUser = 1000
 
 // securityContext returns the security context of the workload's pods.
-func (w Workload) securityContext() api.Object {
-	c := api.Object{"runAsNonRoot": true, "seccompProfile": api.Object{"type": "RuntimeDefault"}}
+func (w Workload) securityContext() kube.Object {
+	c := kube.Object{"runAsNonRoot": true, "seccompProfile": kube.Object{"type": "RuntimeDefault"}}
 	if !w.userAssigned {
 		c["runAsUser"], c["runAsGroup"], c["fsGroup"] = defaultUser, defaultUser, defaultUser
 	}
@@ -23,7 +23,7 @@ func (w Workload) securityContext() api.Object {
 
 // assignsUsers reports whether the cluster gives each pod a user ID from its namespace's range, and
 // rejects others. OpenShift does.
-func assignsUsers(ctx context.Context, c *api.Client) bool {
+func assignsUsers(ctx context.Context, c *kube.Client) bool {
 	return c.Serves(ctx, "security.openshift.io/v1")
 }
 

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 	"nines/internal/test/golden"
 )
 
@@ -55,7 +55,7 @@ func TestPodTemplates(t *testing.T) {
 				templates = append(templates, string(o.Spec.Template))
 			}
 		})
-		overlay := api.Object{"spec": api.Object{"nodeSelector": api.Object{"spot": "no"}}}
+		overlay := kube.Object{"spec": kube.Object{"nodeSelector": kube.Object{"spot": "no"}}}
 		err := c.Check(t.Context(), 3, Workload{Image: "etcd", Tools: "busybox", Load: 1, Overlay: overlay, Args: func([]string) []string { return nil }})
 		if err != nil || len(templates) != 3 {
 			t.Fatalf("%d templates: %v", len(templates), err)
@@ -103,7 +103,7 @@ func TestClaimJob(t *testing.T) {
 			reads++
 			fmt.Fprint(w, `{"metadata": {"resourceVersion": "1"}}`)
 		case r.Method == http.MethodGet:
-			_ = json.NewEncoder(w).Encode(api.Object{"metadata": api.Object{"resourceVersion": fmt.Sprint(version), "annotations": annotations}})
+			_ = json.NewEncoder(w).Encode(kube.Object{"metadata": kube.Object{"resourceVersion": fmt.Sprint(version), "annotations": annotations}})
 		case m.ResourceVersion != "" && m.ResourceVersion != fmt.Sprint(version):
 			w.WriteHeader(http.StatusConflict)
 		default:

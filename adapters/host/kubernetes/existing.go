@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/faultkind"
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // A Guest is a [Site] of existing pods that nines did not create. Kubernetes restarts a server that
@@ -88,7 +88,7 @@ func (g *Guest) shell(script string) []string {
 }
 
 // findShell finds a container of a pod from which its server can be signaled.
-func (g *Guest) findShell(ctx context.Context, p *api.Pod) (serverShell, error) {
+func (g *Guest) findShell(ctx context.Context, p *kube.Pod) (serverShell, error) {
 	var why error
 	for _, c := range p.Spec.Containers {
 		out, err := g.api.Exec(ctx, p.Metadata.Name, c.Name, nil, g.shell("kill -0 $s && echo $s")...)
@@ -118,7 +118,7 @@ func (g *Guest) Refuses(kind string) error {
 	if kind == "rollout" && len(g.others) > 0 {
 		return fmt.Errorf("a rollout of StatefulSet %s would also restart %s, which the selector leaves out", g.set, strings.Join(g.others, ", "))
 	}
-	if faultkind.AddsRequests(kind) {
+	if bench.AddsRequests(kind) {
 		return fmt.Errorf("%s would exceed the load that was planned for this existing cluster", kind)
 	}
 	return g.Site.Refuses(kind)
@@ -140,7 +140,7 @@ func (g *Guest) Stop(ctx context.Context, node string) error { return g.signal(c
 func (g *Guest) signal(ctx context.Context, node, signal string) error {
 	pods, err := g.currentPods([]string{node})
 	if err == nil {
-		err = g.disrupter.guardData(pods, (*api.Pod).LossOnRestart)
+		err = g.disrupter.guardData(pods, (*kube.Pod).LossOnRestart)
 	}
 	if err != nil {
 		return err
@@ -163,7 +163,7 @@ func (g *Guest) signal(ctx context.Context, node, signal string) error {
 	return nil
 }
 
-func (g *Guest) start(ctx context.Context, node, script string) (*api.Process, error) {
+func (g *Guest) start(ctx context.Context, node, script string) (*kube.Process, error) {
 	p, err := g.api.Start(ctx, g.pods[node], g.shells[node].container, g.shell(script)...)
 	if err != nil {
 		return nil, fmt.Errorf("run a command in pod %s: %w", g.pods[node], err)
@@ -196,7 +196,7 @@ func (g *Guest) Secure(ctx context.Context) (bool, error) {
 }
 
 // clientPort returns the container port that is named client or etcd-client, or 0.
-func clientPort(p *api.Pod) int {
+func clientPort(p *kube.Pod) int {
 	for _, c := range p.Spec.Containers {
 		for _, port := range c.Ports {
 			if port.Name == "client" || port.Name == "etcd-client" {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/internal/base/sleep"
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // WatchLeader invokes the callback for the pod that has the leader label, and for each pod that gets the
@@ -16,7 +16,7 @@ func (s *Selection) WatchLeader(ctx context.Context, elected func(pod string)) {
 		labelled := make(map[string]bool) // by UID; the old leader may keep the label for some time
 		// A failed watch is restarted. Its error can be ignored, because each fault lists the pods
 		// itself and reports API errors.
-		_ = s.api.Watch(ctx, s.theirs.String()+","+formatLabels(s.theirs.Leader), func(p *api.Pod, gone bool) {
+		_ = s.api.Watch(ctx, s.theirs.String()+","+formatLabels(s.theirs.Leader), func(p *kube.Pod, gone bool) {
 			uid := p.Metadata.UID
 			if !gone && !labelled[uid] && uid != leader && !p.Terminating() && !isBystander(p) {
 				leader = uid

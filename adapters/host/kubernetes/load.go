@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"nines/adapters/host/internal/gzipfile"
-	"nines/internal/kube/api"
+	"nines/adapters/host/internal/remote"
+	"nines/internal/kube"
 )
 
 // Hire copies a local binary to the next unused load agent pod and starts it there. It returns the
@@ -32,7 +32,7 @@ func (s *Site) Hire(ctx context.Context, program string, args ...string) (io.Rea
 	packed := s.packed[program]
 	if packed == nil {
 		var err error
-		if packed, err = gzipfile.Compress(program); err != nil {
+		if packed, err = remote.Compress(program); err != nil {
 			return nil, err
 		}
 		s.packed[program] = packed
@@ -51,7 +51,7 @@ type container struct{ pod, name, busybox string }
 
 // copyAndStart decompresses a binary to the path argv[0] in a container and starts it. It fsyncs the
 // binary first, so that the kernel does not write it back during the trial.
-func (s *Site) copyAndStart(ctx context.Context, c container, packed []byte, argv []string) (*api.Process, error) {
+func (s *Site) copyAndStart(ctx context.Context, c container, packed []byte, argv []string) (*kube.Process, error) {
 	const unpack = `$0 mkdir -p "${1%/*}" && $0 head -c $2 | $0 gunzip -c >"$1" && $0 chmod 755 "$1" && $0 sync "$1"`
 	if _, err := s.api.Exec(ctx, c.pod, c.name, packed, c.busybox, "sh", "-c", unpack, c.busybox, argv[0], fmt.Sprint(len(packed))); err != nil {
 		return nil, fmt.Errorf("copy the binary: %w", err)

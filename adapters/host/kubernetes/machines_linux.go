@@ -9,7 +9,6 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/internal/agent"
-	"nines/adapters/host/internal/gzipfile"
 	"nines/adapters/host/internal/remote"
 	"nines/chaos"
 )
@@ -18,7 +17,7 @@ import (
 // The agent runs the server and injects process, network and disk faults. It exits when its connection
 // ends, which also ends all faults. The result implements [host.Shell], and closing it closes s. If
 // Machines fails, it closes s itself.
-func (s *Site) Machines(w host.World) (host.Site, error) { return s.machines(w, gzipfile.Compress) }
+func (s *Site) Machines(w host.World) (host.Site, error) { return s.machines(w, remote.Compress) }
 
 func (s *Site) machines(w host.World, compress func(path string) ([]byte, error)) (host.Site, error) {
 	f, err := remote.Open(w, func(node int, packed []byte) (remote.Conn, error) {

@@ -12,7 +12,6 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/internal/kube"
-	"nines/internal/kube/api"
 )
 
 // A Workload describes what the pods of a cluster run.
@@ -71,8 +70,8 @@ const (
 )
 
 // labels returns the labels of every object of a trial.
-func labels(name string) api.Object {
-	return api.Object{instance: name, "app.kubernetes.io/managed-by": "nines"}
+func labels(name string) kube.Object {
+	return kube.Object{instance: name, "app.kubernetes.io/managed-by": "nines"}
 }
 
 // serverLabels returns the labels that select exactly the servers' pods of a trial.
@@ -113,7 +112,7 @@ func Manifests(name string, nodes int, w Workload) (string, error) {
 		Nodes, Lease int
 		Script       string
 		Args         []string
-		Security     api.Object
+		Security     kube.Object
 		Files        map[string]string
 		SecretDir    string
 	}{w, name, nodes, int(lease.Seconds()), script, args, w.securityContext(), files, SecretDir})
@@ -131,8 +130,8 @@ func withOverlay(text string, overlay kube.Overlay) (string, error) {
 	}
 	var documents []string
 	for _, o := range all {
-		spec, _ := o["spec"].(api.Object) // a Secret has none
-		if template, ok := spec["template"].(api.Object); ok {
+		spec, _ := o["spec"].(kube.Object) // a Secret has none
+		if template, ok := spec["template"].(kube.Object); ok {
 			if spec["template"], err = overlay.Apply(template); err != nil {
 				return "", err
 			}
@@ -177,9 +176,9 @@ func indent(by int, text string) string {
 }
 
 // parseManifests parses a YAML stream. The first object is the owner of the others.
-func parseManifests(text string) (all []api.Object, err error) {
+func parseManifests(text string) (all []kube.Object, err error) {
 	for doc := range strings.SplitSeq(text, "\n---\n") {
-		var o api.Object
+		var o kube.Object
 		if err := yaml.Unmarshal([]byte(doc), &o); err != nil {
 			return nil, fmt.Errorf("manifests: %w", err)
 		}

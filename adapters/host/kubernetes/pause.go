@@ -8,7 +8,7 @@ import (
 	"io"
 	"time"
 
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // pauseScript runs in the pod for as long as its server is paused. It holds a lease that nines
@@ -22,7 +22,7 @@ const pauseLease = 15 * time.Second
 
 // A pause is a running pauseScript.
 type pause struct {
-	shell  *api.Process
+	shell  *kube.Process
 	resume chan struct{} // closed to end the pause
 	ended  chan error    // how the script ended
 }

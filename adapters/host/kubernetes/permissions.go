@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"nines/internal/kube"
-	"nines/internal/kube/api"
 )
 
 // CheckPermissions returns an error that lists every required permission that the user lacks. It checks
@@ -22,7 +21,7 @@ func (c *Cluster) CheckPermissions(ctx context.Context, rules []kube.Rule) error
 		lacks := kube.Rule{Group: r.Group, Resource: r.Resource}
 		for _, verb := range r.Verbs {
 			switch denied, err := c.api.Denied(ctx, verb, r.Group, r.Resource); {
-			case api.HasStatus(err, http.StatusForbidden, http.StatusNotFound):
+			case kube.HasStatus(err, http.StatusForbidden, http.StatusNotFound):
 				return nil
 			case err != nil:
 				return fmt.Errorf("kubernetes, namespace %s: check the RBAC permissions: %w", c.api.Namespace, err)

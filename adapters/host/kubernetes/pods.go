@@ -9,15 +9,15 @@ import (
 	"time"
 
 	"nines/internal/base/sleep"
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // watch follows the pods with a label. Servers end a watch now and then, and a new one does not report
 // the pods that were deleted in between, so those are found with a list.
 func (s *Site) watch(ctx context.Context, label string) {
 	const shortest, longest = 100 * time.Millisecond, 2 * time.Second
-	known := make(map[string]*api.Pod)
-	update := func(p *api.Pod, gone bool) {
+	known := make(map[string]*kube.Pod)
+	update := func(p *kube.Pod, gone bool) {
 		if !slices.Contains(slices.Collect(maps.Values(s.pods)), p.Metadata.Name) && !strings.HasPrefix(p.Metadata.Name, s.name) {
 			return // another pod with the same labels, such as that of a backup Job
 		}
@@ -46,7 +46,7 @@ func (s *Site) watch(ctx context.Context, label string) {
 }
 
 // deleted returns the known pods that no longer exist.
-func (s *Site) deleted(ctx context.Context, label string, known map[string]*api.Pod) (map[string]*api.Pod, error) {
+func (s *Site) deleted(ctx context.Context, label string, known map[string]*kube.Pod) (map[string]*kube.Pod, error) {
 	if len(known) == 0 {
 		return nil, nil
 	}
@@ -62,7 +62,7 @@ func (s *Site) deleted(ctx context.Context, label string, known map[string]*api.
 }
 
 // updatePod records the new state of a pod.
-func (s *Site) updatePod(p *api.Pod, gone bool) {
+func (s *Site) updatePod(p *kube.Pod, gone bool) {
 	name := p.Metadata.Name
 	s.mu.Lock()
 	before := s.seen[name]

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // Replace implements [chaos.Replacer].
@@ -30,8 +30,8 @@ func (s *Site) Replace(ctx context.Context, how chaos.Replacement, nodes []strin
 			err = errors.Join(err, s.undrain(ctx, old))
 		}
 	case chaos.RolledBy: // trigger a rollout by changing an annotation, as kubectl rollout restart does
-		at := api.Object{"annotations": api.Object{"kubectl.kubernetes.io/restartedAt": began.Format(time.RFC3339Nano)}}
-		err = s.api.Merge(ctx, api.StatefulSets, s.set, api.Object{"spec": api.Object{"template": api.Object{"metadata": at}}})
+		at := kube.Object{"annotations": kube.Object{"kubectl.kubernetes.io/restartedAt": began.Format(time.RFC3339Nano)}}
+		err = s.api.Merge(ctx, kube.StatefulSets, s.set, kube.Object{"spec": kube.Object{"template": kube.Object{"metadata": at}}})
 	default:
 		err = fmt.Errorf("unknown pod replacement method %s", how)
 	}
@@ -49,7 +49,7 @@ func (s *Site) Replace(ctx context.Context, how chaos.Replacement, nodes []strin
 }
 
 // currentPods returns the pods of nodes, as the watch last saw them.
-func (s *Site) currentPods(nodes []string) (pods []*api.Pod, err error) {
+func (s *Site) currentPods(nodes []string) (pods []*kube.Pod, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, n := range nodes {
@@ -64,7 +64,7 @@ func (s *Site) currentPods(nodes []string) (pods []*api.Pod, err error) {
 
 // waitForReplacements waits until a new pod is ready in place of each old one, and describes when and
 // where each one started.
-func (s *Site) waitForReplacements(ctx context.Context, nodes []string, old []*api.Pod, began time.Time) (string, error) {
+func (s *Site) waitForReplacements(ctx context.Context, nodes []string, old []*kube.Pod, began time.Time) (string, error) {
 	var did []string
 	var why string
 	err := s.await(ctx, func() bool {

@@ -12,14 +12,14 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/sleep"
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // A Selection is the existing pods behind the endpoints of a cluster, whatever their owners and names.
 // They are listed again for each fault. nines never connects to them, and creates no object for them.
 type Selection struct {
 	disrupter
-	first   []*api.Pod   // the pods at the start
+	first   []*kube.Pod  // the pods at the start
 	pending atomic.Int32 // the number of pod replacements in progress
 }
 
@@ -46,7 +46,7 @@ func (s *Selection) Describe() (pods []string, leader string) {
 	return namesOf(s.first), leader
 }
 
-func checkOwners(pods []*api.Pod) error {
+func checkOwners(pods []*kube.Pod) error {
 	for _, p := range pods {
 		if len(p.Metadata.OwnerReferences) == 0 {
 			return fmt.Errorf("pod %s has no owner, so nothing would replace it: use a selector that leaves it out", p.Metadata.Name)
@@ -56,7 +56,7 @@ func checkOwners(pods []*api.Pod) error {
 }
 
 // checkReady returns an error unless the workload is complete and ready, and has one leader.
-func (s *Selection) checkReady(pods []*api.Pod) error {
+func (s *Selection) checkReady(pods []*kube.Pod) error {
 	for _, p := range pods {
 		if !p.Ready() {
 			return notReadyError(p)
@@ -70,12 +70,12 @@ func (s *Selection) checkReady(pods []*api.Pod) error {
 }
 
 // leaderOf returns the one pod that has the leader label, or "" if no such label was given.
-func (s *Selection) leaderOf(pods []*api.Pod) (string, error) {
+func (s *Selection) leaderOf(pods []*kube.Pod) (string, error) {
 	if len(s.theirs.Leader) == 0 {
 		return "", nil
 	}
 	label := formatLabels(s.theirs.Leader)
-	leaders := slices.DeleteFunc(slices.Clone(pods), func(p *api.Pod) bool { return p.Terminating() || !p.HasLabels(s.theirs.Leader) })
+	leaders := slices.DeleteFunc(slices.Clone(pods), func(p *kube.Pod) bool { return p.Terminating() || !p.HasLabels(s.theirs.Leader) })
 	switch len(leaders) {
 	case 0:
 		return "", fmt.Errorf("none of the pods %s has the leader label %s: compare with kubectl get pods --show-labels", podNames(pods), label)
@@ -104,7 +104,7 @@ func (s *Selection) Pods(ctx context.Context) (bench.Cluster, error) {
 		err = s.checkReady(pods)
 	}
 	if err == nil {
-		pods = slices.DeleteFunc(pods, (*api.Pod).Terminating)
+		pods = slices.DeleteFunc(pods, (*kube.Pod).Terminating)
 		_, err = s.leaderOf(pods)
 	}
 	if err != nil {
@@ -113,7 +113,7 @@ func (s *Selection) Pods(ctx context.Context) (bench.Cluster, error) {
 	return s.snapshot(pods, false), checkOwners(pods)
 }
 
-func (s *Selection) list(ctx context.Context) ([]*api.Pod, error) {
+func (s *Selection) list(ctx context.Context) ([]*kube.Pod, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	pods, err := s.members(ctx, s.theirs)
@@ -144,7 +144,7 @@ const pollInterval = 250 * time.Millisecond
 
 // awaitReplacements waits until the old pods are gone and the workload is ready, and describes what
 // happened.
-func (s *Selection) awaitReplacements(ctx context.Context, old []*api.Pod, began time.Time) (string, error) {
+func (s *Selection) awaitReplacements(ctx context.Context, old []*kube.Pod, began time.Time) (string, error) {
 	var gone time.Duration
 	why := errors.New("the pods were not listed")
 	for {
@@ -174,9 +174,9 @@ func (s *Selection) awaitReplacements(ctx context.Context, old []*api.Pod, began
 	}
 }
 
-func checkGone(old, pods []*api.Pod) error {
+func checkGone(old, pods []*kube.Pod) error {
 	for _, p := range old {
-		if slices.ContainsFunc(pods, func(q *api.Pod) bool { return q.Metadata.UID == p.Metadata.UID }) {
+		if slices.ContainsFunc(pods, func(q *kube.Pod) bool { return q.Metadata.UID == p.Metadata.UID }) {
 			return fmt.Errorf("pod %s is still terminating", p.Metadata.Name)
 		}
 	}

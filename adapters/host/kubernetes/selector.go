@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // Theirs selects a user's existing pods. nines injects the scenario's faults into them, but does not
@@ -55,20 +55,20 @@ func formatLabels(labels map[string]string) string {
 
 // members returns the pods that t selects, except for bystanders such as finished pods and those of
 // Jobs.
-func (c *Cluster) members(ctx context.Context, t *Theirs) ([]*api.Pod, error) {
+func (c *Cluster) members(ctx context.Context, t *Theirs) ([]*kube.Pod, error) {
 	pods, err := c.pods(ctx, t.String())
 	return slices.DeleteFunc(pods, isBystander), err
 }
 
 // isBystander reports whether a pod has finished, belongs to a Job such as a backup, or runs nines
 // itself. Such pods often have the same labels as the servers.
-func isBystander(p *api.Pod) bool {
+func isBystander(p *kube.Pod) bool {
 	self, err := os.Hostname()
 	return err == nil && cmp.Or(p.Spec.Hostname, p.Metadata.Name) == self ||
 		p.Controller().Kind == "Job" || p.Status.Phase == "Succeeded" || p.Status.Phase == "Failed"
 }
 
-func notReadyError(p *api.Pod) error {
+func notReadyError(p *kube.Pod) error {
 	reason, _ := p.WaitingReason()
 	if p.Terminating() {
 		reason = "it is terminating"
@@ -78,7 +78,7 @@ func notReadyError(p *api.Pod) error {
 
 // find returns the selected pods, sorted by name, and checks that they are the given number of ready
 // pods of one StatefulSet.
-func (c *Cluster) find(ctx context.Context, nodes int, t *Theirs) ([]*api.Pod, error) {
+func (c *Cluster) find(ctx context.Context, nodes int, t *Theirs) ([]*kube.Pod, error) {
 	pods, err := c.members(ctx, t)
 	if err != nil {
 		return nil, err
@@ -113,10 +113,10 @@ func (c *Cluster) Selected(ctx context.Context, nodes int, t *Theirs) ([]string,
 }
 
 // unselected returns the names of the other pods of the selected pods' StatefulSet.
-func (c *Cluster) unselected(ctx context.Context, selected []*api.Pod) (names []string, err error) {
+func (c *Cluster) unselected(ctx context.Context, selected []*kube.Pod) (names []string, err error) {
 	all, err := c.pods(ctx, "")
 	for _, p := range all {
-		same := func(s *api.Pod) bool { return s.Metadata.Name == p.Metadata.Name }
+		same := func(s *kube.Pod) bool { return s.Metadata.Name == p.Metadata.Name }
 		if p.Controller() == selected[0].Controller() && !slices.ContainsFunc(selected, same) {
 			names = append(names, p.Metadata.Name)
 		}
@@ -124,7 +124,7 @@ func (c *Cluster) unselected(ctx context.Context, selected []*api.Pod) (names []
 	return names, err
 }
 
-func ownerName(o api.Owner) string {
+func ownerName(o kube.Owner) string {
 	if o.Name == "" {
 		return "no controller"
 	}
@@ -132,12 +132,12 @@ func ownerName(o api.Owner) string {
 }
 
 // pods lists the pods that match a label selector, or all pods if it is empty.
-func (c *Cluster) pods(ctx context.Context, label string) ([]*api.Pod, error) {
-	var list struct{ Items []*api.Pod }
-	if err := c.api.Get(ctx, api.Pods, "", url.Values{"labelSelector": {label}}, &list); err != nil {
+func (c *Cluster) pods(ctx context.Context, label string) ([]*kube.Pod, error) {
+	var list struct{ Items []*kube.Pod }
+	if err := c.api.Get(ctx, kube.Pods, "", url.Values{"labelSelector": {label}}, &list); err != nil {
 		return nil, err
 	}
-	byNumber := func(a, b *api.Pod) int { // n-10 comes after n-9
+	byNumber := func(a, b *kube.Pod) int { // n-10 comes after n-9
 		return cmp.Or(cmp.Compare(len(a.Metadata.Name), len(b.Metadata.Name)), cmp.Compare(a.Metadata.Name, b.Metadata.Name))
 	}
 	slices.SortFunc(list.Items, byNumber)
@@ -150,7 +150,7 @@ func (c *Cluster) noPodsError(ctx context.Context, t *Theirs) error {
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(all, func(p *api.Pod) bool { return p.HasLabels(t.Labels) && isBystander(p) }) {
+	if slices.ContainsFunc(all, func(p *kube.Pod) bool { return p.HasLabels(t.Labels) && isBystander(p) }) {
 		return fmt.Errorf("the pods with the label %s have finished, belong to a Job, or run nines itself: select the pods of the servers", t)
 	}
 	others := make(map[string]bool)

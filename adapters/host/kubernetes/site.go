@@ -22,15 +22,14 @@ import (
 
 	"nines/adapters/host"
 	"nines/internal/kube"
-	"nines/internal/kube/api"
 )
 
 // An Access selects a cluster and a namespace.
-type Access = api.Access
+type Access = kube.Access
 
 // A Cluster is a client for one namespace of a Kubernetes cluster.
 type Cluster struct {
-	api *api.Client
+	api *kube.Client
 	// AcceptDataLoss allows faults that destroy the data of existing pods.
 	AcceptDataLoss bool
 }
@@ -58,7 +57,7 @@ func (c *Cluster) Check(ctx context.Context, nodes int, workload Workload) error
 		return err
 	}
 	for _, o := range all {
-		k, err := api.KindOf(o)
+		k, err := kube.KindOf(o)
 		if err != nil {
 			return err
 		}
@@ -75,9 +74,9 @@ func (c *Cluster) Check(ctx context.Context, nodes int, workload Workload) error
 // allowsPrivileges does a dry run of a privileged pod. A dry run of the StatefulSet is not enough,
 // because it is accepted even if its pods would be rejected.
 func (c *Cluster) allowsPrivileges(ctx context.Context, image string) error {
-	err := c.api.DryRun(ctx, api.Pods, api.Object{
-		"apiVersion": "v1", "kind": "Pod", "metadata": api.Object{"name": "nines-check"},
-		"spec": api.Object{"containers": []api.Object{{"name": "server", "image": image, "securityContext": api.Object{"privileged": true}}}},
+	err := c.api.DryRun(ctx, kube.Pods, kube.Object{
+		"apiVersion": "v1", "kind": "Pod", "metadata": kube.Object{"name": "nines-check"},
+		"spec": kube.Object{"containers": []kube.Object{{"name": "server", "image": image, "securityContext": kube.Object{"privileged": true}}}},
 	})
 	if err != nil {
 		return fmt.Errorf("kubernetes, namespace %s: %w: use a namespace that allows privileged pods, or remove the setting privileged", c.api.Namespace, err)
@@ -87,7 +86,7 @@ func (c *Cluster) allowsPrivileges(ctx context.Context, image string) error {
 
 // A Site is the pods of a trial. It implements [host.Site].
 type Site struct {
-	api          *api.Client
+	api          *kube.Client
 	disrupter    disrupter
 	name         string // the name of the trial's objects
 	port         int
@@ -97,8 +96,8 @@ type Site struct {
 	packed       map[string][]byte // compressed binaries by local path
 	persistent   bool              // false for pods that nines created without a persistent volume
 	mesh         []string          // the Chaos Mesh kinds that are available
-	owner        []api.Object      // the ownerReferences that name the Job
-	security     api.Object        // the security context of the pods that nines creates
+	owner        []kube.Object     // the ownerReferences that name the Job
+	security     kube.Object       // the security context of the pods that nines creates
 	overlay      kube.Overlay
 	places       []host.Place
 	pods         map[string]string // pod name by node name
@@ -112,7 +111,7 @@ type Site struct {
 	work        sync.WaitGroup
 
 	mu           sync.Mutex
-	seen         map[string]*api.Pod  // by pod name
+	seen         map[string]*kube.Pod // by pod name
 	runningSince map[string]time.Time // by pod name
 	faults       int                  // the number of Chaos Mesh objects created so far
 	onsets       []onset              // when each Chaos Mesh fault took effect
@@ -140,7 +139,7 @@ func (c *Cluster) newSite(w host.World, workload Workload) *Site {
 	return &Site{
 		disrupter: disrupter{c, workload.Theirs},
 		api:       c.api, name: "nines-" + strings.ToLower(rand.Text()[:8]), port: workload.Port, tools: workload.Tools, load: workload.Load,
-		pods: make(map[string]string), packed: make(map[string][]byte), seen: make(map[string]*api.Pod), runningSince: make(map[string]time.Time), changed: make(chan struct{}),
+		pods: make(map[string]string), packed: make(map[string][]byte), seen: make(map[string]*kube.Pod), runningSince: make(map[string]time.Time), changed: make(chan struct{}),
 		log: func(node, message string) {
 			if w.Log != nil {
 				w.Log(node).Info(message)
@@ -197,7 +196,7 @@ func (s *Site) create(ctx context.Context, workload Workload) error {
 	}
 	var owner struct{ Metadata struct{ UID string } }
 	for i, o := range all {
-		k, err := api.KindOf(o)
+		k, err := kube.KindOf(o)
 		if err != nil {
 			return err
 		}
@@ -205,10 +204,10 @@ func (s *Site) create(ctx context.Context, workload Workload) error {
 			if err := s.api.Create(ctx, k, o, &owner); err != nil {
 				return err
 			}
-			s.owner = []api.Object{{"apiVersion": "batch/v1", "kind": "Job", "name": s.name, "uid": owner.Metadata.UID}}
+			s.owner = []kube.Object{{"apiVersion": "batch/v1", "kind": "Job", "name": s.name, "uid": owner.Metadata.UID}}
 			continue
 		}
-		o["metadata"].(api.Object)["ownerReferences"] = s.owner
+		o["metadata"].(kube.Object)["ownerReferences"] = s.owner
 		if err := s.api.Create(ctx, k, o, nil); err != nil {
 			return err
 		}
@@ -228,7 +227,7 @@ func (s *Site) renewLease(ctx context.Context) {
 		}
 		until := int((time.Since(s.began) + lease).Seconds())
 		timeoutCtx, cancel := context.WithTimeout(ctx, lease/4)
-		err := s.api.Merge(timeoutCtx, api.Jobs, s.name, api.Object{"spec": api.Object{"activeDeadlineSeconds": until}})
+		err := s.api.Merge(timeoutCtx, kube.Jobs, s.name, kube.Object{"spec": kube.Object{"activeDeadlineSeconds": until}})
 		cancel()
 		if err != nil && ctx.Err() == nil {
 			s.log(s.places[0].Name, "cannot extend the deadline of the Job that owns the pods: "+err.Error())
@@ -264,7 +263,7 @@ func (s *Site) notRunningReason() string {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	var events struct{ Items []struct{ Message string } }
-	err := s.api.Get(ctx, api.Events, "", url.Values{"fieldSelector": {"type=Warning,involvedObject.name=" + s.name}}, &events)
+	err := s.api.Get(ctx, kube.Events, "", url.Values{"fieldSelector": {"type=Warning,involvedObject.name=" + s.name}}, &events)
 	if n := len(events.Items); err == nil && n > 0 {
 		return events.Items[n-1].Message
 	}
@@ -351,7 +350,7 @@ func (s *Site) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), deleteTimeout)
 	defer cancel()
 	s.stopRenewal()
-	err := s.api.Remove(ctx, api.Jobs, s.name) // the Job may never have been created, or may have expired
+	err := s.api.Remove(ctx, kube.Jobs, s.name) // the Job may never have been created, or may have expired
 	if err == nil {
 		_ = s.await(ctx, s.podsGone) // if the wait times out, Kubernetes still deletes the pods later
 	}

@@ -9,14 +9,14 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 )
 
 // A snapshot presents the pods of a [Selection] at one moment as a cluster, with one node per pod. Each
 // fault injection takes a new snapshot.
 type snapshot struct {
 	selection *Selection
-	pods      []*api.Pod
+	pods      []*kube.Pod
 	dryRun    bool // check faults, but do not inject them
 }
 
@@ -27,7 +27,7 @@ type ledSnapshot struct {
 }
 
 // snapshot presents pods as a cluster. The caller must have checked their leader label.
-func (s *Selection) snapshot(pods []*api.Pod, dryRun bool) bench.Cluster {
+func (s *Selection) snapshot(pods []*kube.Pod, dryRun bool) bench.Cluster {
 	all := snapshot{s, pods, dryRun}
 	if leader, _ := s.leaderOf(pods); leader != "" {
 		return ledSnapshot{all, leader}
@@ -42,7 +42,7 @@ func (snapshot) Dial(context.Context, string, uint64) (bench.Client, error) {
 	return nil, errors.ErrUnsupported
 }
 
-func (s snapshot) pod(name string) *api.Pod { return s.pods[slices.Index(s.Nodes(), name)] }
+func (s snapshot) pod(name string) *kube.Pod { return s.pods[slices.Index(s.Nodes(), name)] }
 
 // Address implements [chaos.Addresser].
 func (s snapshot) Address(name string) string { return s.pod(name).Status.PodIP }
@@ -62,7 +62,7 @@ func (s ledSnapshot) Status(name string) bench.Status {
 
 // Replace implements [chaos.Replacer].
 func (s snapshot) Replace(ctx context.Context, how chaos.Replacement, names []string) (func(context.Context) (string, error), error) {
-	var old []*api.Pod
+	var old []*kube.Pod
 	for _, name := range names {
 		old = append(old, s.pod(name))
 	}

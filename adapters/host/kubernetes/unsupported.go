@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // Excuse implements [chaos.Excuser].
@@ -14,7 +14,7 @@ func (s *Site) Excuse(lacks chaos.Caps) error {
 	const missing = "need Chaos Mesh, which is not installed or which you lack the RBAC permissions to use"
 	switch {
 	case lacks&chaos.CanMember != 0:
-		return recordvalues.ErrInPods
+		return results.ErrInPods
 	case lacks&chaos.CanHostDown != 0:
 		return errors.New("host-down is not available for pods: use the sandbox or ssh host")
 	case lacks&chaos.CanKill != 0:

@@ -19,7 +19,7 @@ import (
 	"nines/adapters/host/internal/agent"
 	"nines/adapters/host/internal/remote"
 	"nines/internal/base/environ"
-	"nines/internal/base/shellword"
+	"nines/internal/base/humanize"
 )
 
 // options make ssh non-interactive and give it a dedicated connection, which no other session can close
@@ -115,7 +115,7 @@ func (c *client) expect(marker string) (string, error) {
 		}
 		switch {
 		case late.Load() && !c.loggedIn():
-			return "", fmt.Errorf("no response within %v: the login hangs, or "+startupFiles, stepTimeout, shellword.Quote(c.to))
+			return "", fmt.Errorf("no response within %v: the login hangs, or "+startupFiles, stepTimeout, humanize.ShellWord(c.to))
 		case late.Load():
 			return "", fmt.Errorf("no response within %v", stepTimeout)
 		case err != nil:

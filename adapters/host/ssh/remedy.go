@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"nines/adapters/host/internal/remote"
-	"nines/internal/base/shellword"
+	"nines/internal/base/humanize"
 )
 
 // remedies maps error output of ssh or the remote shell to advice. %s stands for the machine.
@@ -82,7 +82,7 @@ func (w *stderrTail) explain(machine string) (line, remedy string) {
 	line = lines[len(lines)-1]
 	for _, r := range remedies {
 		if at := slices.IndexFunc(lines, func(l string) bool { return strings.Contains(l, r.says) }); at >= 0 {
-			line, remedy = lines[at], strings.ReplaceAll(r.do, "%s", shellword.Quote(machine))
+			line, remedy = lines[at], strings.ReplaceAll(r.do, "%s", humanize.ShellWord(machine))
 			break
 		}
 	}
@@ -107,5 +107,5 @@ func (w *stderrTail) loginFailure(machine string, code int) error {
 	if line != "" {
 		line = fmt.Sprintf(" after printing %q", line)
 	}
-	return fmt.Errorf("the login shell exited with code %d%s: %s", code, line, cmp.Or(remedy, fmt.Sprintf(startupFiles, shellword.Quote(machine))))
+	return fmt.Errorf("the login shell exited with code %d%s: %s", code, line, cmp.Or(remedy, fmt.Sprintf(startupFiles, humanize.ShellWord(machine))))
 }

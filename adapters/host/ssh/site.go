@@ -9,7 +9,6 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/internal/agent"
-	"nines/adapters/host/internal/gzipfile"
 	"nines/adapters/host/internal/remote"
 	"nines/internal/base/humanize"
 )
@@ -22,7 +21,7 @@ func Main(args []string, stderr io.Writer) (code int, mine bool) { return agent.
 type Site = remote.Site
 
 // Open connects to the machines of w concurrently and prepares a node on each.
-func Open(w host.World) (*Site, error) { return open(w, remote.IdleTimeout, gzipfile.Compress) }
+func Open(w host.World) (*Site, error) { return open(w, remote.IdleTimeout, remote.Compress) }
 
 // open is Open with a given idle timeout for the agents, and a given way to compress their binary.
 func open(w host.World, idleTimeout time.Duration, compress func(path string) ([]byte, error)) (*Site, error) {

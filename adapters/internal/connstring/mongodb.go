@@ -11,8 +11,6 @@ import (
 	"strings"
 
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
-
-	"nines/adapters/internal/authorities"
 )
 
 // MongoDBPort is the default port of MongoDB.
@@ -58,7 +56,7 @@ func ParseMongoDB(text string) (MongoDB, error) {
 	if m := mongoCAFile.FindStringSubmatch(query); m != nil && o.TLSConfig != nil {
 		file, _ := url.QueryUnescape(m[1]) // the library has checked it
 		var err error
-		if o.TLSConfig.RootCAs, err = authorities.Rooted(file); err != nil {
+		if o.TLSConfig.RootCAs, err = Rooted(file); err != nil {
 			return MongoDB{}, fmt.Errorf("tlsCAFile: %w", err)
 		}
 	}

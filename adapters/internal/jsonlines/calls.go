@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // Calls matches responses with requests. Message IDs are unique across all pipes that share it, so a
@@ -130,7 +130,7 @@ func Unsupported(err error) error { return fatal(err, true) }
 // fatal keeps only the text and the kind of an error, so that its cause cannot pass for the outcome of an operation.
 // The failure is the node's unless err says otherwise, as a driver's does by wrapping [bench.ErrFatal].
 func fatal(err error, unsupported bool) error {
-	kind := cmp.Or(recordvalues.FailureOf(err), recordvalues.NodeFailed)
+	kind := cmp.Or(results.FailureOf(err), results.NodeFailed)
 	return kind.Mark(&fatalError{err.Error(), unsupported})
 }
 

@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // A Codec converts keys and value IDs to JSON and back.
@@ -91,7 +91,7 @@ func (s *Session) Send(ctx context.Context, kind string, fields []byte) (*Respon
 	case r.Is(NotSupported):
 		err := fmt.Errorf("%w: %s does not support %s requests (%.300v), which this workload sends: choose another workload",
 			bench.ErrFatal, s.Dest, kind, r.Text)
-		return nil, Unsupported(recordvalues.Unsupported.Mark(err))
+		return nil, Unsupported(results.Unsupported.Mark(err))
 	case r.Type != "error" && r.Type != kind+"_ok":
 		return nil, s.Fail(fmt.Errorf("responded to a %s request with the type %s: want %s_ok or error", kind, Excerpt([]byte(r.Type)), kind))
 	}

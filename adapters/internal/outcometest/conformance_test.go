@@ -20,13 +20,12 @@ import (
 	"nines/adapters/internal/sysfile"
 	"nines/adapters/internal/wire"
 	"nines/adapters/server/pg2pc"
-	"nines/adapters/server/pg2pc/pg2pcclient"
 	"nines/bench"
 	"nines/internal/test/testenv"
 )
 
 func TestMain(m *testing.M) {
-	if code, mine := pg2pcclient.Main(os.Args, os.Stderr); mine {
+	if code, mine := pg2pc.Main(os.Args, os.Stderr); mine {
 		os.Exit(code)
 	}
 	if slices.Contains(os.Args, driverArgument) {

@@ -19,7 +19,6 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/redis"
 	"nines/bench"
-	"nines/internal/existing/clientfuncs"
 )
 
 // keys is the prefix of all keys.
@@ -66,7 +65,7 @@ func hasMessages(t *testing.T) bool { return strings.Contains(t.Name(), "-messag
 func open(t *testing.T, a adapter, at host.Place, application bool) outcometest.Instance {
 	t.Helper()
 	i, all, w := instance{adapter: a, at: at}, []host.Place{at}, world(t, at)
-	funcs := clientfuncs.Of(a)
+	funcs := server.FuncsOf(a)
 	livetest.Await(t, "the client's setup", func() (err error) {
 		if funcs.Attach != nil {
 			err = funcs.Attach(w)

@@ -10,6 +10,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/outcometest"
+	"nines/adapters/internal/pgpool"
 	"nines/adapters/server/patroni"
 	"nines/adapters/server/pg2pc"
 	"nines/adapters/server/zookeeper"
@@ -60,7 +61,7 @@ func servePostgreSQL(table bool) func(t *testing.T, ip, port string) {
 		testenv.Require(t, err)
 		script := fmt.Sprintf("set -e; cd %s; PATH=%s:$PATH; initdb -D data -U postgres -A trust -E UTF8 --locale=C -N; ", t.TempDir(), filepath.Clean(settings.Postgres))
 		if table {
-			script += fmt.Sprintf("echo 'create table %s %s' | postgres --single -F -D data postgres; ", patroni.Table, patroni.Columns)
+			script += fmt.Sprintf("echo 'create table %s %s' | postgres --single -F -D data postgres; ", patroni.Table, pgpool.Columns)
 		}
 		script += fmt.Sprintf("echo 'host all all 127.0.0.0/8 trust' >data/pg_hba.conf; exec postgres -D data -h %s -p %s -k '' -F -N 500", ip, port)
 		nodetest.Serve(t, ip+":"+port, host.AsUser("sh", "-c", script)...)
@@ -74,11 +75,11 @@ func serveCoordinator(t *testing.T, ip, shard string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	nodetest.Serve(t, ip+":"+pg2pc.Port, self, pg2pc.Command, "0", ip+":"+pg2pc.Port, shard+":"+patroni.Port)
+	nodetest.Serve(t, ip+":"+pg2pc.Port, self, pg2pc.Command, "0", ip+":"+pg2pc.Port, shard+":"+pgpool.DefaultPort)
 }
 
 func servePG2PC(t *testing.T, ip, _ string) {
-	servePostgreSQL(false)(t, ip, patroni.Port)
+	servePostgreSQL(false)(t, ip, pgpool.DefaultPort)
 	serveCoordinator(t, ip, ip)
 }
 

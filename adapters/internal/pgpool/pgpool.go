@@ -15,7 +15,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/connstring"
-	"nines/internal/base/shellword"
+	"nines/internal/base/humanize"
 	"nines/internal/existing/refusal"
 )
 
@@ -66,7 +66,7 @@ func Config(at host.Place, get func(name string) string) (*pgx.ConnConfig, error
 	if err := p.applyTLS(&c.Config, server.name); err != nil {
 		if errors.Is(err, errNoRoots) {
 			err = fmt.Errorf("%w: add sslrootcert=FILE with the server's root authority, or for a public authority use %s",
-				err, shellword.Quote(withSystemRoots(given, server)))
+				err, humanize.ShellWord(withSystemRoots(given, server)))
 		}
 		return nil, refusal.Unsuitable(err)
 	}

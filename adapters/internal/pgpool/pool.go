@@ -11,10 +11,8 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/connpool"
 	"nines/adapters/internal/wire/database"
-	"nines/adapters/server/patroni"
 	"nines/bench"
 	"nines/internal/existing/reconnect"
-	"nines/internal/existing/tcpstate"
 )
 
 // Options say how the client of an existing cluster connects, and what it does.
@@ -22,7 +20,7 @@ type Options struct {
 	Getenv       func(name string) string    // looks up libpq's environment variables
 	Place        func(host.Place) host.Place // if not nil, it completes a node's address and connection string
 	LoginTimeout time.Duration               // applies if it is longer than the default of 10 s
-	Isolation    patroni.Isolation
+	Isolation    Isolation
 	ReadOnly     bool // create no table
 	ReplicaReads bool // standbys serve reads
 	// Started is true for a cluster that nines has started, in which a logical replica may be meant to get writes.
@@ -44,14 +42,14 @@ func Join(o Options) *database.Existing {
 		}
 		cfg.DialFunc, cfg.ConnectTimeout = pgconn.DialFunc(dial), max(cfg.ConnectTimeout, o.LoginTimeout)
 		return &pool{
-			conns: newConns(cfg, size, database.MaxIdle), address: at.ClientAt(patroni.Port), isolation: o.Isolation, products: products,
+			conns: newConns(cfg, size, database.MaxIdle), address: at.ClientAt(DefaultPort), isolation: o.Isolation, products: products,
 			guarded: !o.Started && !o.ReadOnly, acceptUnknownRole: o.AcceptUnknownRole,
 		}, nil
 	}, database.Access{ReadOnly: o.ReadOnly, ReplicaReads: o.ReplicaReads, Noun: "table", Replica: "standby", Sharding: products})
 }
 
 // Plain returns a pool of connections that the caller has configured. It keeps idle ones, and does not look for shards.
-func Plain(cfg *pgx.ConnConfig, size int, isolation patroni.Isolation) database.Pool {
+func Plain(cfg *pgx.ConnConfig, size int, isolation Isolation) database.Pool {
 	return &pool{conns: newConns(cfg, size, 0), isolation: isolation}
 }
 
@@ -59,7 +57,7 @@ func Plain(cfg *pgx.ConnConfig, size int, isolation patroni.Isolation) database.
 type pool struct {
 	conns     *connpool.Pool[*pgx.Conn]
 	address   string
-	isolation patroni.Isolation
+	isolation Isolation
 	products  *database.Products // nil for [Plain]
 
 	guarded           bool // a logical replica is not the primary
@@ -77,7 +75,7 @@ func newConns(cfg *pgx.ConnConfig, size int, maxIdle time.Duration) *connpool.Po
 func usable(conn *pgx.Conn) bool {
 	const noTransaction = 'I'
 	c := conn.PgConn()
-	return !c.IsClosed() && !c.IsBusy() && c.TxStatus() == noTransaction && !tcpstate.Of(c.Conn()).ClosedByPeer
+	return !c.IsClosed() && !c.IsBusy() && c.TxStatus() == noTransaction && !reconnect.TCPStateOf(c.Conn()).ClosedByPeer
 }
 
 // closeConn waits while pgx cancels an abandoned query, so that its server process still counts against the pool's size.

@@ -8,7 +8,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"nines/adapters/internal/wire/database"
-	"nines/adapters/server/patroni"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/refusal"
 )
@@ -22,7 +21,7 @@ func create(ctx context.Context, c *pgx.Conn, table string) error {
 	if err := checkUnpublished(ctx, c); err != nil {
 		return err
 	}
-	_, err := c.Exec(ctx, "create table if not exists "+quote(table)+" "+patroni.Columns)
+	_, err := c.Exec(ctx, "create table if not exists "+quote(table)+" "+Columns)
 	if HasCode(err, InsufficientPrivilege, InvalidSchemaName) {
 		return refusal.Unsuitable(fmt.Errorf("%w: use a user with the CREATE privilege, select a schema in which this user has it with PGOPTIONS='-c search_path=SCHEMA', or use --read-only", err))
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"nines/adapters/internal/wire/database"
-	"nines/adapters/server/patroni"
 	"nines/bench"
 	"nines/internal/existing/reconnect"
 )
@@ -27,7 +26,7 @@ func quote(table string) string { return pgx.Identifier{table}.Sanitize() }
 var errStandby = database.Rejected(reconnect.Mark(errors.New("this node is a standby"), reconnect.ErrReadOnly))
 
 // Do performs an operation on a connection. Outside a Transact, each statement is its own transaction.
-func Do(ctx context.Context, c *pgx.Conn, t database.Table, isolation patroni.Isolation, op *bench.Op) (r bench.Reply, err error) {
+func Do(ctx context.Context, c *pgx.Conn, t database.Table, isolation Isolation, op *bench.Op) (r bench.Reply, err error) {
 	s := statements{c, t, quote(t.Name)}
 	switch op.Kind {
 	case bench.Read:

@@ -10,7 +10,6 @@ import (
 
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/kv"
-	"nines/adapters/server/patroni"
 	"nines/bench"
 )
 
@@ -19,7 +18,7 @@ import (
 // column padding.
 
 // transact runs a transaction in two round trips: one for its statements, and one to commit.
-func (s statements) transact(ctx context.Context, isolation patroni.Isolation, op *bench.Op) (bench.Reply, error) {
+func (s statements) transact(ctx context.Context, isolation Isolation, op *bench.Op) (bench.Reply, error) {
 	if err := kv.ValidateTxn(op.Txn, op.Size); err != nil {
 		return bench.Reply{}, database.Rejected(err)
 	}

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/adapters/internal/authorities"
+	"nines/adapters/internal/connstring"
 )
 
 // This file follows initialize_SSL and pgtls_verify_peer_name_matches_certificate_guts in libpq's fe-secure-openssl.c,
@@ -66,33 +66,33 @@ func (v *verifier) readRoots(file string) error {
 	if err != nil {
 		return err
 	}
-	all := authorities.Parse(data)
+	all := connstring.ParseAuthorities(data)
 	if len(all) == 0 {
 		return fmt.Errorf("%s has no certificate in PEM format", file)
 	}
 	v.roots = x509.NewCertPool()
 	for _, c := range all {
-		if authorities.IsRoot(c) {
+		if connstring.IsRoot(c) {
 			v.roots.AddCert(c)
 		} else {
 			v.intermediates.AddCert(c)
 		}
 	}
-	if !slices.ContainsFunc(all, authorities.IsRoot) {
-		return authorities.NoRootError(file, all[0])
+	if !slices.ContainsFunc(all, connstring.IsRoot) {
+		return connstring.NoRootError(file, all[0])
 	}
 	return nil
 }
 
 // verifyConnection is a [tls.Config.VerifyConnection].
 func (v *verifier) verifyConnection(state tls.ConnectionState) error {
-	return authorities.Verify(state, x509.VerifyOptions{Roots: v.roots, Intermediates: v.intermediates}, v.checkChains)
+	return connstring.VerifyChain(state, x509.VerifyOptions{Roots: v.roots, Intermediates: v.intermediates}, v.checkChains)
 }
 
 // checkChains adds the checks of OpenSSL and libpq to those of Go.
 func (v *verifier) checkChains(chains [][]*x509.Certificate) error {
 	leaf := chains[0][0]
-	chains = slices.DeleteFunc(chains, func(chain []*x509.Certificate) bool { return !authorities.IsRoot(chain[len(chain)-1]) })
+	chains = slices.DeleteFunc(chains, func(chain []*x509.Certificate) bool { return !connstring.IsRoot(chain[len(chain)-1]) })
 	if len(chains) == 0 { // the system's store has an intermediate authority without its root
 		return x509.UnknownAuthorityError{Cert: leaf}
 	}

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"testing"
 
-	"nines/adapters/server/redis"
 	"nines/internal/test/nodetest"
 )
 
@@ -58,7 +57,7 @@ func (s *Sentinel) reply(words []string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	ip, port, _ := net.SplitHostPort(s.master)
-	state := array("name", redis.Master, "ip", ip, "port", port, "config-epoch", fmt.Sprint(s.epoch))
+	state := array("name", masterName, "ip", ip, "port", port, "config-epoch", fmt.Sprint(s.epoch))
 	switch command := strings.ToLower(strings.Join(words, " ")); {
 	case s.master == "":
 		return ""
@@ -68,9 +67,9 @@ func (s *Sentinel) reply(words []string) string {
 		return ">3" + strings.TrimPrefix(array("subscribe", words[1]), "*2") + ":1\r\n"
 	case command == "sentinel masters":
 		return "*1\r\n" + state
-	case command == "sentinel master "+redis.Master:
+	case command == "sentinel master "+masterName:
 		return state
-	case command == "sentinel get-master-addr-by-name "+redis.Master:
+	case command == "sentinel get-master-addr-by-name "+masterName:
 		return array(ip, port)
 	case words[0] == "sentinel":
 		return array()
@@ -106,3 +105,6 @@ func ReadCommand(in *bufio.Reader) (words []string, err error) {
 	}
 	return words, nil
 }
+
+// masterName is the name under which the mock knows its master, as in the default configuration of Sentinel.
+const masterName = "mymaster"

@@ -5,14 +5,13 @@ import (
 	"encoding/binary"
 
 	"nines/bench"
-	"nines/internal/base/padding"
 )
 
 // Value returns the bytes of a value.
 func Value(id uint64, size uint32) []byte {
 	b := make([]byte, bench.MinValueSize, max(size, bench.MinValueSize))
 	binary.BigEndian.PutUint64(b, id)
-	return padding.Append(b, id, int(size)-len(b))
+	return bench.AppendPadding(b, id, int(size)-len(b))
 }
 
 // ID returns the ID of the value that a key holds, or [bench.CorruptValue] if no client could have written
@@ -26,7 +25,7 @@ func ID(value []byte) uint64 {
 
 // PaddedID is [ID] for a value whose ID is stored apart from its padding.
 func PaddedID(id uint64, rest []byte) uint64 {
-	if !padding.Valid(id, rest) {
+	if !bench.ValidPadding(id, rest) {
 		return bench.CorruptValue
 	}
 	return id

@@ -9,10 +9,10 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
+	"nines/adapters/server"
 	"nines/adapters/server/etcd"
-	"nines/adapters/server/etcd/etcdclient"
 	"nines/bench"
-	"nines/internal/existing/clientfuncs"
+	"nines/internal/base/suggest"
 )
 
 // This file is the client of system files for servers that speak etcd's v3 gRPC API. Its sessions are
@@ -22,17 +22,17 @@ const etcdPort = 2379
 
 // EtcdClient implements [wire.Client].
 type EtcdClient struct {
-	clientfuncs.Funcs // of etcd
+	server.ClientFuncs // of etcd
 
 	config wire.Config
-	etcd   *etcdclient.Server
+	etcd   *etcd.Server
 }
 
 // NewEtcdClient returns a client. Its options are reads and route, as for the built-in etcd.
 func NewEtcdClient(c wire.Config) (*EtcdClient, error) {
 	for name := range c.Options {
 		if name != "reads" && name != "route" {
-			return nil, bench.UnknownName("option", name, []string{"reads", "route"})
+			return nil, suggest.Unknown("option", name, []string{"reads", "route"})
 		}
 	}
 	if c.Database != "" {
@@ -45,7 +45,7 @@ func NewEtcdClient(c wire.Config) (*EtcdClient, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := etcdclient.New(settings)
+	s := etcd.New(settings)
 	if c.Existing != nil {
 		s.BypassLearners = true
 		if s.Access, err = etcd.ParseAccess(c.Existing.Getenv, c.Existing.TLS); err != nil {
@@ -56,7 +56,7 @@ func NewEtcdClient(c wire.Config) (*EtcdClient, error) {
 		s.Access.User, s.Access.Password = c.User, c.Password
 	}
 	client := &EtcdClient{config: c, etcd: s}
-	client.Funcs = clientfuncs.Of(s).MapPlaces(client.place)
+	client.ClientFuncs = server.FuncsOf(s).MapPlaces(client.place)
 	return client, nil
 }
 
@@ -77,7 +77,7 @@ func (c *EtcdClient) Open(ctx context.Context, nodes []host.Place, w *host.World
 	for _, at := range nodes {
 		_ = c.Ping(ctx, at) // this only learns the node's member ID, by which responses are attributed to it
 	}
-	return c.Funcs.Open(ctx, nodes, w)
+	return c.ClientFuncs.Open(ctx, nodes, w)
 }
 
 // Dial implements [wire.Client].

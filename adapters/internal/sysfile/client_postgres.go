@@ -17,6 +17,7 @@ import (
 	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
 	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 // This file is the client of system files for servers that speak PostgreSQL's protocol. Its sessions
@@ -83,13 +84,13 @@ func parsePostgresOptions(options map[string]string) (c pgpool.Options, err erro
 	for name, value := range options {
 		switch values, known := allowed[name]; {
 		case !known:
-			return c, bench.UnknownName("option", name, slices.Sorted(maps.Keys(allowed)))
+			return c, suggest.Unknown("option", name, slices.Sorted(maps.Keys(allowed)))
 		case values != nil && !slices.Contains(values, value):
 			return c, fmt.Errorf("%s: %q: want one of %s", name, value, strings.Join(values, ", "))
 		}
 	}
 	c.ReplicaReads = options["reads"] == patroni.OfAny
-	c.Isolation, err = patroni.ParseIsolation(cmp.Or(options["isolation"], string(patroni.Serializable)))
+	c.Isolation, err = pgpool.ParseIsolation(cmp.Or(options["isolation"], string(pgpool.Serializable)))
 	return c, err
 }
 

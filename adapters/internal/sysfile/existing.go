@@ -16,7 +16,6 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/refusal"
 )
 
@@ -37,15 +36,15 @@ func (f *File) Join(settings map[string]string, access wire.Existing) (server.Se
 			return nil, errors.Join(err, s.Close())
 		}
 	}
-	funcs := clientfuncs.Of(s)
+	funcs := server.FuncsOf(s)
 	funcs.Open = nil // it would run the setup steps
 	return existing{funcs, s}, nil
 }
 
 // existing is the client of an existing cluster. It has none of the server's methods that start or change a cluster.
 type existing struct {
-	clientfuncs.Funcs // of the server
-	server            *Server
+	server.ClientFuncs // of the server
+	server             *Server
 }
 
 // Attach drops a leader check with a whole URL if nodes share a host, because it would send every
@@ -98,8 +97,8 @@ func (e existing) Close() error { return e.server.Close() }
 
 // Clean implements [server.Cleaner].
 func (e existing) Clean(ctx context.Context, at host.Place, keys string) (left []string, err error) {
-	if e.Funcs.Clean != nil {
-		return e.Funcs.Clean(ctx, at, keys)
+	if e.ClientFuncs.Clean != nil {
+		return e.ClientFuncs.Clean(ctx, at, keys)
 	}
 	if e.server.config.Existing.ReadOnly {
 		return nil, nil
@@ -121,8 +120,8 @@ func (e existing) Describe(at host.Place, to *refusal.Endpoint) {
 		}
 	}
 	to.Address = c.Address(at, port)
-	if e.Funcs.Describe != nil {
-		e.Funcs.Describe(at, to)
+	if e.ClientFuncs.Describe != nil {
+		e.ClientFuncs.Describe(at, to)
 	}
 }
 

@@ -94,8 +94,8 @@ func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (ben
 	} else if err != nil {
 		return nil, &server.NodeError{Node: all[0].Name, Err: fmt.Errorf("the client cannot set up its data: %w", err)}
 	}
-	if s.Funcs.Open != nil {
-		return s.Funcs.Open(ctx, all, w)
+	if s.ClientFuncs.Open != nil {
+		return s.ClientFuncs.Open(ctx, all, w)
 	}
 	return nil, nil
 }

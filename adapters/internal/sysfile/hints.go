@@ -8,7 +8,6 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/base/suggest"
 )
@@ -47,7 +46,7 @@ func (r *reader) unknownField(name string, known []string) error {
 	sections := r.sections[name]
 	respelled := func(k string) bool { return suggest.Key(k) == suggest.Key(name) }
 	if len(sections) == 0 || slices.ContainsFunc(known, respelled) {
-		return bench.UnknownName("field", name, known)
+		return suggest.Unknown("field", name, known)
 	}
 	where := "under " + humanize.Either(sections)
 	if slices.Contains(sections, "") {

@@ -11,8 +11,8 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/native"
-	"nines/bench"
 	"nines/internal/base/humanize"
+	"nines/internal/base/suggest"
 	"nines/results"
 )
 
@@ -75,7 +75,7 @@ func (r *reader) optionSettings(f *File, n *yaml.Node) map[string][]string {
 		if known == nil {
 			r.Failf(key, "unknown setting %q: declare it, with its default, under the file's settings", key.Value)
 		} else if !slices.Contains(known, key.Value) {
-			r.Failf(key, "%w", bench.UnknownName("setting", key.Value, known))
+			r.Failf(key, "%w", suggest.Unknown("setting", key.Value, known))
 		}
 		var names []string
 		r.optionNames(&names)(value)

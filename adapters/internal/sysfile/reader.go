@@ -9,8 +9,8 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/bench"
 	"nines/internal/base/quantity"
+	"nines/internal/base/suggest"
 	"nines/internal/base/tree"
 )
 
@@ -118,7 +118,7 @@ func (r *reader) oneOf(n *yaml.Node, what string, choices ...string) string {
 	before := r.Wrong()
 	value := r.scalar(n)
 	if r.Wrong() == before && !slices.Contains(choices, value) {
-		r.Failf(n, "%w", bench.UnknownName(what, value, choices))
+		r.Failf(n, "%w", suggest.Unknown(what, value, choices))
 	}
 	return value
 }

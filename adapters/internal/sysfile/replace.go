@@ -10,9 +10,9 @@ import (
 
 	"nines/adapters/host"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/redact"
 	"nines/internal/base/sleep"
+	"nines/results"
 )
 
 // replaceCheckTimeout limits one check of a replacement, so that the step can move on from a node that hangs.
@@ -23,7 +23,7 @@ func (s *Server) Excuse(lacks chaos.Caps) error {
 	if lacks&chaos.CanMember == 0 || s.file.Replace != nil {
 		return nil
 	}
-	return recordvalues.ErrNoReplaceSection
+	return results.ErrNoReplaceSection
 }
 
 // StopsBeforeRemoval reports whether a node is stopped before RemoveMember, and not after it.

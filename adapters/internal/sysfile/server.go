@@ -12,16 +12,16 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/maelstrom"
 	"nines/adapters/internal/wire"
+	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/refusal"
 )
 
 // A Server is the system that a file describes, for one cluster. It implements [server.Server] and its
 // optional interfaces.
 type Server struct {
-	clientfuncs.Funcs // of the client
+	server.ClientFuncs // of the client
 
 	file      *File
 	settings  map[string]string
@@ -76,8 +76,8 @@ func (f *File) NewServer(settings map[string]string, secret string, existing *wi
 		return nil, err
 	}
 	return &Server{
-		Funcs: clientfuncs.Of(client),
-		file:  f, settings: settings, secret: secret, config: config, client: client, vars: make(map[string]string),
+		ClientFuncs: server.FuncsOf(client),
+		file:        f, settings: settings, secret: secret, config: config, client: client, vars: make(map[string]string),
 		// The certificates of a cluster that nines starts are self-signed.
 		transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: existing == nil}},
 	}, nil
@@ -113,8 +113,8 @@ func (s *Server) Attach(w *host.World) (err error) {
 			return err
 		}
 	}
-	if s.Funcs.Attach != nil {
-		return s.Funcs.Attach(w)
+	if s.ClientFuncs.Attach != nil {
+		return s.ClientFuncs.Attach(w)
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 	"text/template/parse"
 
 	"nines/adapters/internal/wire"
-	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 // A Template is a value that may refer to the node, the cluster and the settings.
@@ -67,12 +67,12 @@ func checkNode(n parse.Node, fields, settings []string, used map[string]bool) er
 	used[names[0]] = true
 	switch {
 	case !slices.Contains(fields, names[0]):
-		return bench.UnknownName("template value", names[0], fields)
+		return suggest.Unknown("template value", names[0], fields)
 	case names[0] != "Settings" || len(names) == 1 || slices.Contains(settings, names[1]):
 	case len(settings) == 0:
 		return errors.New("unknown setting " + strconv.Quote(names[1]) + ": declare it, with its default, under settings")
 	default:
-		return bench.UnknownName("setting", names[1], settings)
+		return suggest.Unknown("setting", names[1], settings)
 	}
 	return nil
 }

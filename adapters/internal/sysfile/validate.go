@@ -12,6 +12,7 @@ import (
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/sharded"
 	"nines/bench"
+	"nines/internal/base/suggest"
 	"nines/results"
 )
 
@@ -117,7 +118,7 @@ func (f *File) Declared(settings map[string]string) (results.Declared, error) {
 		t, choices := f.Guarantees[g.name], append(g.levels, "none")
 		level, err := t.render(v)
 		if level = strings.TrimSpace(level); level != "" && !slices.Contains(choices, level) {
-			err = t.At.errorf("%w", bench.UnknownName(g.name+" guarantee", level, choices))
+			err = t.At.errorf("%w", suggest.Unknown(g.name+" guarantee", level, choices))
 		}
 		levels[g.name], errs = level, append(errs, err)
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"nines/adapters/internal/wire"
-	"nines/bench"
 	"nines/internal/base/redact"
+	"nines/internal/base/suggest"
 )
 
 // capture handles the named groups in the output of a setup step. It conceals those that may be credentials,
@@ -132,7 +132,7 @@ func (f *File) checkRequestVars(captured map[string]string) error {
 		case len(captured) == 0:
 			return fmt.Errorf("no setup step captures %s: add a group such as (?P<%s>\\S+) to the match of one", reference, name)
 		default:
-			return bench.UnknownName("captured value", name, slices.Sorted(maps.Keys(captured)))
+			return suggest.Unknown("captured value", name, slices.Sorted(maps.Keys(captured)))
 		}
 	})
 }

@@ -123,7 +123,7 @@ type Operation struct {
 
 // A Client accesses the nodes of one cluster. It is safe for concurrent use.
 //
-// It may also have the functions of [nines/internal/existing/clientfuncs.Funcs]. Open is called after Setup.
+// It may also have the functions of [nines/adapters/server.ClientFuncs]. Open is called after Setup.
 type Client interface {
 	// Supports reports whether sessions can perform a kind of operation. For transactions it is asked
 	// about [bench.Transact], and about each kind of micro-operation other than reads and writes.

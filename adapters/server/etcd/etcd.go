@@ -1,5 +1,4 @@
-// Package etcd has the settings of the etcd server and the processes of a node. Its client is in package
-// etcdclient.
+// Package etcd has the settings of the etcd server, the processes of a node, and a client on the official library.
 //
 // This package is an implementation detail of nines.
 package etcd

@@ -1,5 +1,4 @@
-// Package nats has the settings of NATS with JetStream and the processes of a node. Its client is in
-// package natsclient.
+// Package nats has the settings of NATS with JetStream, the processes of a node, and a client on the official library.
 //
 // This package is an implementation detail of nines.
 package nats

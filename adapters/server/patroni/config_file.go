@@ -6,6 +6,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/native"
+	"nines/adapters/internal/pgpool"
 	"nines/adapters/server/etcd"
 )
 
@@ -39,7 +40,7 @@ func (c Config) file(self int, all []host.Place, user string) string {
 			"post_bootstrap": filepath.Join(c.Postgres, "psql") + " -q -v ON_ERROR_STOP=1 -f " + schemaFile,
 		},
 		"postgresql": section{
-			"listen": me.ClientAt(Port), "connect_address": me.PeerAt(Port),
+			"listen": me.ClientAt(pgpool.DefaultPort), "connect_address": me.PeerAt(pgpool.DefaultPort),
 			"data_dir": filepath.Join(me.Dir, "postgresql"), "bin_dir": c.Postgres, "pgpass": filepath.Join(me.Dir, "pgpass"),
 			"authentication": section{"superuser": section{"username": User}, "replication": section{"username": replicator}},
 			"pg_hba":         []string{"host all all all trust", "host replication all all trust"},

@@ -1,6 +1,5 @@
-// Package patroni has the settings of PostgreSQL with Patroni and the processes of a node. Each node
-// also runs a member of the etcd cluster in which Patroni keeps its leader lock. The client is in
-// package patroniclient.
+// Package patroni has the settings of PostgreSQL with Patroni, the processes of a node, and its client. Each node
+// also runs a member of the etcd cluster in which Patroni keeps its leader lock.
 //
 // Failovers in quick succession can promote a node that was running pg_rewind, with a timeline ID that is
 // already in use. Two logs then have the same "selected new timeline ID", and the replicas diverge.
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/pgpool"
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/route"
 	"nines/internal/base/quantity"
@@ -22,13 +22,13 @@ import (
 // Config holds the settings of PostgreSQL, Patroni and the application's connections.
 type Config struct {
 	Programs
-	Replication string        // Asynchronous or Synchronous
-	TTL         time.Duration // Patroni's ttl: the lifetime of the leader lock
-	LoopWait    time.Duration // Patroni's loop_wait: the interval of its main loop
-	Retry       time.Duration // Patroni's retry_timeout: how long a leader continues without etcd
-	Reads       string        // OfPrimary or OfAny
-	Isolation   Isolation     // the isolation level of transactional workloads
-	PostgreSQL  string        // a release such as 15, or the directory of its binaries; "" for the one on the PATH, or else the newest
+	Replication string           // Asynchronous or Synchronous
+	TTL         time.Duration    // Patroni's ttl: the lifetime of the leader lock
+	LoopWait    time.Duration    // Patroni's loop_wait: the interval of its main loop
+	Retry       time.Duration    // Patroni's retry_timeout: how long a leader continues without etcd
+	Reads       string           // OfPrimary or OfAny
+	Isolation   pgpool.Isolation // the isolation level of transactional workloads
+	PostgreSQL  string           // a release such as 15, or the directory of its binaries; "" for the one on the PATH, or else the newest
 
 	Route route.Route
 	Pool  int           // the size of the application's connection pool
@@ -58,7 +58,7 @@ func Parse(settings map[string]string) (c Config, err error) {
 	if c.Reads != OfPrimary && c.Reads != OfAny {
 		return c, fmt.Errorf("reads: %q: want %s or %s", c.Reads, OfPrimary, OfAny)
 	}
-	if c.Isolation, err = ParseIsolation(settings["isolation"]); err != nil {
+	if c.Isolation, err = pgpool.ParseIsolation(settings["isolation"]); err != nil {
 		return c, err
 	}
 	if c.PostgreSQL != "" && !isDirectory(c.PostgreSQL) && !release.MatchString(c.PostgreSQL) {
@@ -101,7 +101,6 @@ const maxPoolSize = 60
 
 // The default ports.
 const (
-	Port     = "5432"
 	RESTPort = "8008"
 )
 
@@ -136,7 +135,7 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 		Data:  []string{"postgresql/pg_wal/0???????????????????????", "postgresql/base/*/1[6-9][0-9][0-9][0-9]"},
 		Argv:  host.AsUser(c.Patroni, configFile),
 		Files: map[string]string{configFile: c.file(self, all, own.Config), schemaFile: schema},
-		Ports: host.PortsOf(all[self].ClientAt(Port), all[self].ClientAt(RESTPort)),
+		Ports: host.PortsOf(all[self].ClientAt(pgpool.DefaultPort), all[self].ClientAt(RESTPort)),
 		// Like patroni.service. Patroni exits if it cannot reach etcd while it starts.
 		RestartOnFailure: true,
 	}.With(own))
@@ -145,8 +144,5 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 // Table is the table that holds the keys.
 const Table = "kv"
 
-// Columns is the column list of [Table].
-const Columns = "(key text primary key, id bigint not null, padding bytea not null)"
-
 // schema is the SQL that runs on the first primary after bootstrap.
-const schema = "create table " + Table + " " + Columns + ";\n"
+const schema = "create table " + Table + " " + pgpool.Columns + ";\n"

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"nines/adapters/host"
+	"nines/adapters/internal/pgpool"
 )
 
 // A Proxy is a process between the application and the nodes.
@@ -48,7 +49,7 @@ listen primary
 `, at)
 	for _, p := range all {
 		addr, port, _ := net.SplitHostPort(p.ClientAt(RESTPort)) // ClientAt returns host:port
-		fmt.Fprintf(&b, "    server %s %s maxconn 100 check addr %s port %s\n", p.Name, p.ClientAt(Port), addr, port)
+		fmt.Fprintf(&b, "    server %s %s maxconn 100 check addr %s port %s\n", p.Name, p.ClientAt(pgpool.DefaultPort), addr, port)
 	}
 	const file = "haproxy.cfg"
 	return host.Process{Argv: []string{c.HAProxy, "-db", "-f", file}, Files: map[string]string{file: b.String()}}

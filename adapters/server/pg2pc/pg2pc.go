@@ -1,6 +1,6 @@
-// Package pg2pc has the settings and processes of two-phase commit over PostgreSQL. Each node runs an
+// Package pg2pc implements two-phase commit over PostgreSQL. Each node runs an
 // independent PostgreSQL server, which holds one shard of the keys, and a coordinator that is part of
-// nines. The coordinator and the client are in package pg2pcclient.
+// nines.
 //
 // This package is an implementation detail of nines.
 package pg2pc

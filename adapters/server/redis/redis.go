@@ -1,5 +1,5 @@
 // Package redis has the settings of Redis with Sentinel and of Redis Cluster, and the processes of a node: one
-// server, with or without a Sentinel. Its client is in package redisclient.
+// server, with or without a Sentinel. It also has their clients.
 //
 // This package is an implementation detail of nines.
 package redis

@@ -7,7 +7,7 @@ package route
 import (
 	"slices"
 
-	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 // A Route is a way for clients to reach the nodes.
@@ -38,5 +38,5 @@ func Parse(text string, has ...Route) (Route, error) {
 	for i, r := range has {
 		names[i] = string(r)
 	}
-	return "", bench.UnknownName("route", text, names)
+	return "", suggest.Unknown("route", text, names)
 }

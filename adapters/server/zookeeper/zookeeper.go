@@ -1,5 +1,4 @@
-// Package zookeeper has the settings of ZooKeeper and the processes of a node. Its client is in package
-// zookeeperclient.
+// Package zookeeper has the settings of ZooKeeper, the processes of a node, and its client.
 //
 // This package is an implementation detail of nines.
 package zookeeper

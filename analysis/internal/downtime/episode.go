@@ -13,8 +13,7 @@ import (
 	"nines/analysis/internal/redundancy"
 	"nines/analysis/internal/speed"
 	"nines/bench"
-	"nines/internal/base/faultstages"
-	"nines/internal/measurement/faulteffect"
+	"nines/internal/measurement/nodestate"
 )
 
 // An Episode describes one fault from injection to recovery. Times are measured from the start of the
@@ -62,7 +61,7 @@ type Episode struct {
 	Holders     *handover.Holders `json:"holders,omitempty"`  // set for the workload leader-election
 	Failover    *Failover         `json:"failover,omitempty"` // nil if the fault is n/a
 
-	Stages []faultstages.Record `json:"stages,omitempty"` // of a long sequence
+	Stages []bench.StageRecord `json:"stages,omitempty"` // of a long sequence
 
 	ByShard []EpShard `json:"by_shard,omitempty"` // in the order of [Result].ByShard
 
@@ -99,7 +98,7 @@ type Episode struct {
 	OutsideSteps *OperationCost `json:"outside_steps,omitempty"`
 
 	// Effect is what the fault did to the nodes. It is nil if nothing was injected.
-	Effect *faulteffect.Effect `json:"effect,omitempty"`
+	Effect *nodestate.Remainder `json:"effect,omitempty"`
 
 	// Redundancy is nil if the log positions of the nodes are unknown.
 	Redundancy *redundancy.Episode `json:"redundancy,omitempty"`

@@ -7,8 +7,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/bench"
-	"nines/internal/base/faultnodes"
-	"nines/internal/measurement/faulteffect"
+	"nines/internal/measurement/faultrecord"
+	"nines/internal/measurement/nodestate"
 )
 
 // episodes returns one episode for each fault interval, in the same order.
@@ -66,7 +66,7 @@ func (t *trial) unmeasuredEpisode(f *bench.Interval) Episode {
 		NA:       f.NA,
 		Error:    f.Error,
 		Nodes:    f.Nodes,
-		Targets:  faultnodes.Describe(f),
+		Targets:  faultrecord.DescribeNodes(f),
 		Evidence: f.Evidence,
 		Failed:   f.Failed,
 		Stages:   f.Stages,
@@ -76,7 +76,7 @@ func (t *trial) unmeasuredEpisode(f *bench.Interval) Episode {
 		For:      plannedDuration(*f),
 
 		Operations: t.operations(f),
-		Effect:     faulteffect.Of(&t.Facts, f),
+		Effect:     nodestate.RemainderOf(&t.Facts, f),
 
 		Until:       number.NaN(),
 		Detect:      number.NaN(),

@@ -9,7 +9,6 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/faultkind"
 	"nines/internal/measurement/faultrecord"
 	"nines/internal/measurement/outage"
 	"nines/internal/measurement/shard"
@@ -92,7 +91,7 @@ func (t *trial) failedOverShard(f record.Span, p Probes) (chosen *record.Leaders
 // replacedBy returns a time by which the leader had certainly been replaced, or Never. Writes that resume
 // while a fault keeps the leader from serving must have gone to its successor.
 func (t *trial) replacedBy(f record.Span, l *record.Leadership, write Phase) time.Duration {
-	allowsWrites := func(c faultkind.Class) bool { return !c.Disables }
+	allowsWrites := func(c bench.FaultClass) bool { return !c.Disables }
 	classes := record.FaultClasses(&f.Interval)
 	disabled := len(classes) > 0 && !slices.ContainsFunc(classes, allowsWrites)
 	if !disabled || !slices.Contains(f.Nodes, l.LeaderBefore(f.Start).Node) || !(write.After > 0) || write.Censored {

@@ -5,8 +5,7 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
+	"nines/bench"
 	"nines/internal/measurement/faultrecord"
 )
 
@@ -53,8 +52,8 @@ func (t *trial) writesResumed(f record.Span, o outages, first Outage) Phase {
 
 // onlySlows reports whether every node and the holder of a lock keep running under a fault, and no link is cut.
 func (t *trial) onlySlows(f record.Span) bool {
-	mayStop := func(p faultpart.Part) bool {
-		return p.Kind == "" || p.Class() != faultkind.Class{} || p.ContenderEffect != ""
+	mayStop := func(p bench.FaultPart) bool {
+		return p.Kind == "" || p.Class() != bench.FaultClass{} || p.ContenderEffect != ""
 	}
 	return !t.isInstant(f) && !slices.ContainsFunc(faultrecord.Own(&f.Interval), mayStop) && len(f.Cuts)+len(f.Sides) == 0
 }

@@ -5,8 +5,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/recordtest"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
+	"nines/bench"
 )
 
 // The cluster elects a leader by itself while the holder of a lock is down.
@@ -14,8 +13,8 @@ func TestFaultOfTheHolderIsNoFailover(t *testing.T) {
 	in := recordtest.WithOutages(leading(5*time.Second, 0, 1), recordtest.Sec(4, 6))
 	f := &in.Faults[0]
 	f.Fault = "crash(holder)"
-	f.Parts = []faultpart.Part{{
-		Kind: faultkind.CrashHolder, Effect: faultkind.Unharmed, Contender: "c2", ContenderEffect: faultkind.Stopped,
+	f.Parts = []bench.FaultPart{{
+		Kind: bench.KindCrashHolder, Effect: bench.EffectUnharmed, Contender: "c2", ContenderEffect: bench.EffectStopped,
 		From: f.Start, To: f.HealFrom, End: f.End,
 	}}
 	e := analyze(in).Episodes[0]

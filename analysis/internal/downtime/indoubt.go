@@ -9,7 +9,6 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/measurement/shard"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -101,7 +100,7 @@ func (t *trial) inDoubt(doubts []doubt) InDoubt {
 // deterministic database cannot.
 func (t *trial) showsNoVotes() bool {
 	f := &t.Facts
-	undeclared := trialkind.Of(f).InProcess() && record.HasShardGroups(f) && !f.Guarantees.ReportsOutcomes
+	undeclared := results.KindOf(f).InProcess() && record.HasShardGroups(f) && !f.Guarantees.ReportsOutcomes
 	isDoubt := func(e bench.Event) bool { return e.Kind == bench.EventInDoubt }
 	return undeclared && !t.endedInDoubt() && !slices.ContainsFunc(t.Events, isDoubt)
 }

@@ -8,8 +8,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // An Operation is planned maintenance within an [Episode], such as a rolling restart. Its cost is the sum over
@@ -163,13 +162,13 @@ func (t *trial) includesLeader(nodes []string, at time.Duration) bool {
 // a node that a triggered fault disabled is back. It is NaN if the operation replaced no node.
 func untilFullRedundancy(o *bench.Operation) number.MS {
 	first := slices.IndexFunc(o.Steps, func(s bench.OperationStep) bool {
-		return s.Action == recordvalues.StepRemove || s.Action == recordvalues.StepJoin
+		return s.Action == results.StepRemove || s.Action == results.StepJoin
 	})
 	if first < 0 {
 		return number.NaN()
 	}
 	end := o.Steps[len(o.Steps)-1].End
-	disables := func(c faultkind.Class) bool { return c.Disables }
+	disables := func(c bench.FaultClass) bool { return c.Disables }
 	if f := o.Triggered; f != nil && faultexpr.HasClass(f.Fault, disables) {
 		end = max(end, f.End)
 	}

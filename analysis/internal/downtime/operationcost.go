@@ -7,7 +7,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // An account is a period to which costs are charged: a step, the rest of a triggered fault, or the rest of the
@@ -49,7 +49,7 @@ func newLedger(e *Episode, f record.Span) ledger {
 }
 
 func disrupts(action string) bool {
-	return slices.Contains([]string{recordvalues.StepSwitchover, recordvalues.StepStop, recordvalues.StepRemove, recordvalues.StepJoin, recordvalues.StepPromote}, action)
+	return slices.Contains([]string{results.StepSwitchover, results.StepStop, results.StepRemove, results.StepJoin, results.StepPromote}, action)
 }
 
 // at returns the index of the account for a time.

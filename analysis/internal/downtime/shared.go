@@ -5,7 +5,6 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -14,7 +13,7 @@ import (
 // that overlaps only the start of a long outage cannot explain the rest. The whole outage counts for the later
 // episode, so the result must not be added to that one's.
 func SharedIn(all *Outages, e *Episode, f *results.Facts) (longest Outage) {
-	if !trialkind.Of(f).KnowsFaults() { // an annotation does not say when its effect ended
+	if !results.KindOf(f).KnowsFaults() { // an annotation does not say when its effect ended
 		return Outage{}
 	}
 	for _, o := range all.List {

@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // Title says what the cells hold.
@@ -172,14 +172,14 @@ func Losses(t *view.FaultTable) (notes []string) {
 
 // Origins sets libraries apart from the protocols that were written for nines.
 func Origins(t *view.FaultTable) (notes []string) {
-	names := map[recordvalues.Origin][]string{}
+	names := map[results.Origin][]string{}
 	for _, c := range t.Columns {
 		names[c.Origin] = append(names[c.Origin], c.Name)
 	}
-	if all := names[recordvalues.Library]; all != nil {
+	if all := names[results.Library]; all != nil {
 		notes = append(notes, "Libraries: "+humanize.All(all)+".")
 	}
-	if all := names[recordvalues.Reference]; all != nil {
+	if all := names[results.Reference]; all != nil {
 		notes = append(notes, "Reference implementations, written for nines: "+humanize.All(all)+".")
 	}
 	return notes

@@ -10,9 +10,6 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
-	"nines/internal/measurement/belief"
 	"nines/internal/measurement/faultrecord"
 	"nines/internal/measurement/outage"
 )
@@ -27,8 +24,8 @@ type Holders struct {
 
 // A Record is what happened to the lock of a trial.
 type Record struct {
-	beliefs       []belief.Period
-	faults        []faultpart.Part // those that hit a contender
+	beliefs       []bench.Belief
+	faults        []bench.FaultPart // those that hit a contender
 	handovers     []handover
 	overlaps      []outage.Outage
 	faultsUnknown bool
@@ -44,7 +41,7 @@ func Of(t *record.Trial) *Record {
 	if !t.Kind().ElectsHolder() {
 		return nil
 	}
-	var faults []faultpart.Part
+	var faults []bench.FaultPart
 	for i := range t.Spans {
 		for _, p := range faultrecord.Parts(&t.Spans[i].Interval) {
 			if p.ContenderEffect != "" {
@@ -52,14 +49,14 @@ func Of(t *record.Trial) *Record {
 			}
 		}
 	}
-	r := newRecord(belief.Periods(t.BeliefSamples()), faults)
+	r := newRecord(bench.Beliefs(t.BeliefSamples()), faults)
 	r.faultsUnknown = t.Kind().IsImported() && len(t.Spans) == 0
 	return r
 }
 
-func newRecord(beliefs []belief.Period, faults []faultpart.Part) *Record {
+func newRecord(beliefs []bench.Belief, faults []bench.FaultPart) *Record {
 	r := &Record{beliefs: beliefs, faults: faults}
-	var holder belief.Period // the latest tenure, from its first belief until the end of its last
+	var holder bench.Belief // the latest tenure, from its first belief until the end of its last
 	believedUntil := -bench.Never
 	for i, b := range beliefs {
 		if b.From < believedUntil {
@@ -82,14 +79,14 @@ func newRecord(beliefs []belief.Period, faults []faultpart.Part) *Record {
 }
 
 // disabled reports whether a holder could not have worked at some time. A crash ends its tenure for good.
-func (r *Record) disabled(holder belief.Period, at time.Duration) bool {
-	return slices.ContainsFunc(r.faults, func(p faultpart.Part) bool {
-		return hit(&p, holder, at) && (p.ContenderEffect == faultkind.Stopped || at <= p.To)
+func (r *Record) disabled(holder bench.Belief, at time.Duration) bool {
+	return slices.ContainsFunc(r.faults, func(p bench.FaultPart) bool {
+		return hit(&p, holder, at) && (p.ContenderEffect == bench.EffectStopped || at <= p.To)
 	})
 }
 
 // hit reports whether a fault acted on a holder before some time. A fault that was imported does not name its contender.
-func hit(p *faultpart.Part, holder belief.Period, before time.Duration) bool {
+func hit(p *bench.FaultPart, holder bench.Belief, before time.Duration) bool {
 	if p.Contender == "" {
 		return holder.From <= p.From && p.From < before
 	}

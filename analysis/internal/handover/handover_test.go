@@ -6,17 +6,14 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
-	"nines/internal/measurement/belief"
 )
 
-func believes(contender uint32, token uint64, from, to time.Duration) belief.Period {
-	return belief.Period{Contender: contender, Token: token, From: from * time.Second, To: to * time.Second}
+func believes(contender uint32, token uint64, from, to time.Duration) bench.Belief {
+	return bench.Belief{Contender: contender, Token: token, From: from * time.Second, To: to * time.Second}
 }
 
-func fault(contender string, effect faultkind.Effect, from, to time.Duration) []faultpart.Part {
-	return []faultpart.Part{{Contender: contender, ContenderEffect: effect, From: from * time.Second, To: to * time.Second}}
+func fault(contender string, effect bench.FaultEffect, from, to time.Duration) []bench.FaultPart {
+	return []bench.FaultPart{{Contender: contender, ContenderEffect: effect, From: from * time.Second, To: to * time.Second}}
 }
 
 type counts struct {
@@ -27,36 +24,36 @@ type counts struct {
 func countsOf(h *Holders) counts { return counts{h.Handovers, *h.Needless, h.Overlap} }
 
 func TestHolders(t *testing.T) {
-	replacedAt20 := func(until time.Duration) []belief.Period {
-		return []belief.Period{believes(1, 5, -1, until), believes(2, 6, 20, 99)}
+	replacedAt20 := func(until time.Duration) []bench.Belief {
+		return []bench.Belief{believes(1, 5, -1, until), believes(2, 6, 20, 99)}
 	}
 	for name, c := range map[string]struct {
-		beliefs []belief.Period
-		faults  []faultpart.Part
+		beliefs []bench.Belief
+		faults  []bench.FaultPart
 		want    counts
 	}{
-		"no change":                   {beliefs: []belief.Period{believes(1, 5, -1, 99)}},
-		"a session is confirmed":      {beliefs: []belief.Period{believes(1, 5, -1, 10), believes(1, 5, 12, 99)}},
-		"crash":                       {replacedAt20(10), fault("c1", faultkind.Stopped, 10, 30), counts{Handovers: 1}},
-		"restart before the handover": {replacedAt20(10), fault("c1", faultkind.Stopped, 10, 11), counts{Handovers: 1}},
-		"imported crash":              {replacedAt20(10), fault("", faultkind.Stopped, 10, 11), counts{Handovers: 1}},
-		"long pause":                  {replacedAt20(25), fault("c1", faultkind.Paused, 10, 25), counts{Handovers: 1, Overlap: 5000}},
-		"isolation had ended":         {replacedAt20(19), fault("c1", faultkind.CutOff, 10, 19), counts{Handovers: 1, Needless: 1}},
+		"no change":                   {beliefs: []bench.Belief{believes(1, 5, -1, 99)}},
+		"a session is confirmed":      {beliefs: []bench.Belief{believes(1, 5, -1, 10), believes(1, 5, 12, 99)}},
+		"crash":                       {replacedAt20(10), fault("c1", bench.EffectStopped, 10, 30), counts{Handovers: 1}},
+		"restart before the handover": {replacedAt20(10), fault("c1", bench.EffectStopped, 10, 11), counts{Handovers: 1}},
+		"imported crash":              {replacedAt20(10), fault("", bench.EffectStopped, 10, 11), counts{Handovers: 1}},
+		"long pause":                  {replacedAt20(25), fault("c1", bench.EffectPaused, 10, 25), counts{Handovers: 1, Overlap: 5000}},
+		"isolation had ended":         {replacedAt20(19), fault("c1", bench.EffectCutOff, 10, 19), counts{Handovers: 1, Needless: 1}},
 		"fault of the servers":        {replacedAt20(19), nil, counts{Handovers: 1, Needless: 1}},
-		"later crash":                 {replacedAt20(19), fault("", faultkind.Stopped, 21, 30), counts{Handovers: 1, Needless: 1}},
-		"same contender, new lease":   {[]belief.Period{believes(1, 5, -1, 10), believes(1, 9, 12, 99)}, nil, counts{Handovers: 1, Needless: 1}},
+		"later crash":                 {replacedAt20(19), fault("", bench.EffectStopped, 21, 30), counts{Handovers: 1, Needless: 1}},
+		"same contender, new lease":   {[]bench.Belief{believes(1, 5, -1, 10), believes(1, 9, 12, 99)}, nil, counts{Handovers: 1, Needless: 1}},
 		"crash of an earlier tenure": {
-			[]belief.Period{believes(1, 5, -1, 10), believes(1, 9, 20, 30), believes(2, 12, 31, 99)},
-			fault("c1", faultkind.Stopped, 10, 11), counts{Handovers: 2, Needless: 1},
+			[]bench.Belief{believes(1, 5, -1, 10), believes(1, 9, 20, 30), believes(2, 12, 31, 99)},
+			fault("c1", bench.EffectStopped, 10, 11), counts{Handovers: 2, Needless: 1},
 		},
-		"elected after losing its lease": {[]belief.Period{believes(1, 5, -1, 99), believes(2, 4, 10, 11)}, nil, counts{Overlap: 1000}},
+		"elected after losing its lease": {[]bench.Belief{believes(1, 5, -1, 99), believes(2, 4, 10, 11)}, nil, counts{Overlap: 1000}},
 		"three at once count once": {
-			[]belief.Period{believes(1, 5, -1, 40), believes(2, 6, 20, 45), believes(3, 7, 30, 99)},
-			append(fault("c1", faultkind.Paused, 10, 40), fault("c2", faultkind.Paused, 21, 45)...), counts{Handovers: 2, Overlap: 25000},
+			[]bench.Belief{believes(1, 5, -1, 40), believes(2, 6, 20, 45), believes(3, 7, 30, 99)},
+			append(fault("c1", bench.EffectPaused, 10, 40), fault("c2", bench.EffectPaused, 21, 45)...), counts{Handovers: 2, Overlap: 25000},
 		},
 		"overlap until the end": {
-			[]belief.Period{{Contender: 1, Token: 5, To: bench.Never}, believes(2, 6, 20, 99)},
-			fault("c1", faultkind.Paused, 10, 99), counts{Handovers: 1, Overlap: 40000},
+			[]bench.Belief{{Contender: 1, Token: 5, To: bench.Never}, believes(2, 6, 20, 99)},
+			fault("c1", bench.EffectPaused, 10, 99), counts{Handovers: 1, Overlap: 40000},
 		},
 	} {
 		r := newRecord(c.beliefs, c.faults)

@@ -7,7 +7,6 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/faultkind"
 	"nines/internal/measurement/faultrecord"
 	"nines/internal/measurement/shard"
 	"nines/results"
@@ -74,7 +73,7 @@ func (t *Fates) collectRestarts() [][]restart {
 				continue
 			}
 			last := max(p.From, f.Injected)
-			if p.Effect != faultkind.Stopped { // it may end them at any time, or repeatedly
+			if p.Effect != bench.EffectStopped { // it may end them at any time, or repeatedly
 				last = max(last, min(p.To, t.End))
 			}
 			all[i] = append(all[i], restart{nodes: p.Nodes, until: last + lastResponse})

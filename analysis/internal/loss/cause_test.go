@@ -10,8 +10,6 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
 	"nines/internal/measurement/shard"
 	"nines/internal/test/testenv"
 	"nines/results"
@@ -209,10 +207,10 @@ func TestEvidenceFindsTheFault(t *testing.T) {
 func TestOnlyThePartThatRestartsCanLoseWrites(t *testing.T) {
 	s := simulate(1, 2, injection{followerCrashes, 0}, injection{allIsLost, 1})
 	f := &s.Faults[0]
-	crash := faultpart.Part{Kind: "crash", Nodes: f.Down, Effect: faultkind.Stopped, From: f.Start, To: f.HealFrom, End: f.End}
+	crash := bench.FaultPart{Kind: "crash", Nodes: f.Down, Effect: bench.EffectStopped, From: f.Start, To: f.HealFrom, End: f.End}
 	delay := crash
-	delay.Kind, delay.Nodes, delay.Effect = "delay", s.Facts.Nodes, faultkind.Degraded
-	f.Fault, f.Nodes, f.Parts = "crash(n2) + delay(all, 5ms)", s.Facts.Nodes, []faultpart.Part{crash, delay}
+	delay.Kind, delay.Nodes, delay.Effect = "delay", s.Facts.Nodes, bench.EffectDegraded
+	f.Fault, f.Nodes, f.Parts = "crash(n2) + delay(all, 5ms)", s.Facts.Nodes, []bench.FaultPart{crash, delay}
 	if got := s.fates().OfFault(0); got.Lost+got.AlsoPossible > 0 {
 		t.Errorf("%s has %+v", f.Fault, got)
 	}
@@ -222,11 +220,11 @@ func TestOnlyThePartThatRestartsCanLoseWrites(t *testing.T) {
 func TestALaterStageCanLoseWrites(t *testing.T) {
 	s := simulate(1, 1, injection{allIsLost, 0}, injection{followerCrashes, 0})
 	f := &s.Faults[0]
-	crash := faultpart.Part{Kind: "crash", Nodes: f.Down, Effect: faultkind.Stopped, From: f.Start, To: f.HealFrom, End: f.End}
+	crash := bench.FaultPart{Kind: "crash", Nodes: f.Down, Effect: bench.EffectStopped, From: f.Start, To: f.HealFrom, End: f.End}
 	f.Start -= 5 * time.Second
 	f.Injected = f.Start
-	delay := faultpart.Part{Kind: "delay", Nodes: f.Down, Effect: faultkind.Degraded, From: f.Start, To: crash.From, End: crash.From}
-	f.Fault, f.Parts = "delay(all, 5ms) for 5s, crash(all)", []faultpart.Part{delay, crash}
+	delay := bench.FaultPart{Kind: "delay", Nodes: f.Down, Effect: bench.EffectDegraded, From: f.Start, To: crash.From, End: crash.From}
+	f.Fault, f.Parts = "delay(all, 5ms) for 5s, crash(all)", []bench.FaultPart{delay, crash}
 	if got := s.fates().OfFault(0); got.Lost != len(s.lost) || got.Ambiguous > 0 {
 		t.Errorf("%s lost %d writes, and has %+v", f.Fault, len(s.lost), got)
 	}

@@ -4,7 +4,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/flaws"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -53,7 +52,7 @@ func lostWrites() Metric {
 }
 
 func missedReads(s *summary, w *analysis.Writes) Sample {
-	if w == nil || trialkind.Of(&s.Facts).IsImported() { // only probes count these
+	if w == nil || results.KindOf(&s.Facts).IsImported() { // only probes count these
 		return None()
 	}
 	return Of(w.Missed)

@@ -12,7 +12,6 @@ import (
 	"nines/analysis/internal/speed"
 	"nines/analysis/internal/validity"
 	"nines/analysis/stats"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -46,7 +45,7 @@ func (m Metric) overMissing() Metric {
 }
 
 func (m Metric) withMissing(x Sample, s *analysis.Summary, episode *analysis.Episode) Sample {
-	if !x.Present() || !trialkind.Of(&s.Facts).IsImported() || s.Counts.Due == 0 {
+	if !x.Present() || !results.KindOf(&s.Facts).IsImported() || s.Counts.Due == 0 {
 		return x
 	}
 	period := 1000 * s.Facts.Duration.Seconds()

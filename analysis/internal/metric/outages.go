@@ -10,7 +10,6 @@ import (
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/number"
 	"nines/bench"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -176,7 +175,7 @@ func (e *Episode) probePeriod() float64 {
 }
 
 func connectDowntime(s *analysis.Summary) Sample {
-	if !trialkind.Of(&s.Facts).OnExistingCluster() {
+	if !results.KindOf(&s.Facts).OnExistingCluster() {
 		return None()
 	}
 	var x Sample

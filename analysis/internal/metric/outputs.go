@@ -5,7 +5,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/record"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // Summary lists the metrics that a summary leads with, in its order. A given run shows some of them.
@@ -59,7 +59,7 @@ func (m Metric) benchmarked(units GoUnits) Metric {
 // closed loop has no value, because it sends few requests during an outage. Nor has a log that omits its failures.
 func (m Metric) Summarized() Metric {
 	return m.unless(func(s *analysis.Summary) bool {
-		closed := s.Facts.Arrivals == record.ClosedLoop && !trialkind.Of(&s.Facts).IsImported()
+		closed := s.Facts.Arrivals == record.ClosedLoop && !results.KindOf(&s.Facts).IsImported()
 		return m.NeedsOpenLoop && (closed || s.Facts.OmitsFailures())
 	})
 }

@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/speed"
-	"nines/internal/measurement/trialpart"
+	"nines/results"
 )
 
 // A Join says how the value of a whole trial follows from the parts that it ran in.
@@ -99,7 +99,7 @@ func AllRequests(trial []*analysis.Summary) *analysis.Summary {
 	if len(trial) == 1 {
 		return last
 	}
-	if all == nil || !trialpart.AreAll(len(trial), &last.Facts) {
+	if all == nil || !results.AreAllParts(len(trial), &last.Facts) {
 		return nil
 	}
 	var regions []speed.RegionLatency

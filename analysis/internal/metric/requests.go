@@ -6,7 +6,6 @@ import (
 
 	"nines/analysis/internal/availability"
 	"nines/analysis/internal/flaws"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -99,7 +98,7 @@ func timesOfAllRequests() []Metric {
 			Requires:   RealTime,
 			Definition: p.words + " delay with which the load generator sent an operation",
 			Trial: func(s *summary) Sample {
-				if s.Facts.Virtual || !trialkind.Of(&s.Facts).HasScheduledTimes() {
+				if s.Facts.Virtual || !results.KindOf(&s.Facts).HasScheduledTimes() {
 					return None()
 				}
 				return Of(quantile(&s.Lag, p.q))

@@ -5,7 +5,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // A Stream is a set of requests with a rule for their success. A summary has a list of outages for each.
@@ -76,7 +76,7 @@ func (st Stream) BothKinds() Stream {
 // includesFullOutages reports whether the stream is down whenever the service is. The servers go on serving reads
 // while an election has no holder.
 func (st Stream) includesFullOutages(s *analysis.Summary) bool {
-	return st != ReadProbes || !trialkind.Of(&s.Facts).ElectsHolder()
+	return st != ReadProbes || !results.KindOf(&s.Facts).ElectsHolder()
 }
 
 // HasOneKind reports whether the failure of only reads, or of only writes, can be an outage of the stream.

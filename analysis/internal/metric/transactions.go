@@ -4,7 +4,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/flaws"
 	"nines/bench"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -18,7 +17,7 @@ const (
 // Transactional reports whether a trial's workload consists of transactions on accounts or lists. An imported
 // history does not say why a transaction failed, and may count a declined one as a success.
 func Transactional(f *results.Facts) bool {
-	return f.Txns && trialkind.Of(f).KnowsWorkload() && (f.Object == bench.Accounts || f.Object == bench.Lists)
+	return f.Txns && results.KindOf(f).KnowsWorkload() && (f.Object == bench.Accounts || f.Object == bench.Lists)
 }
 
 func transactions() []Metric {

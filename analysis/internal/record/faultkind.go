@@ -4,14 +4,12 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
 	"nines/internal/measurement/faultrecord"
 	"nines/results"
 )
 
 // FaultClasses returns the class of each part of an injected fault. A fault with a name from another tool has none.
-func FaultClasses(f *bench.Interval) (classes []faultkind.Class) {
+func FaultClasses(f *bench.Interval) (classes []bench.FaultClass) {
 	for _, p := range faultrecord.Own(f) {
 		if p.Kind != "" {
 			classes = append(classes, p.Class())
@@ -22,7 +20,7 @@ func FaultClasses(f *bench.Interval) (classes []faultkind.Class) {
 
 // transfers counts the leadership transfers in an injected fault. No event tells a transfer from an election.
 func transfers(f *bench.Interval) int {
-	other := func(p faultpart.Part) bool { return p.Kind != faultkind.TransferLeader }
+	other := func(p bench.FaultPart) bool { return p.Kind != bench.KindTransferLeader }
 	return len(slices.DeleteFunc(faultrecord.Own(f), other))
 }
 

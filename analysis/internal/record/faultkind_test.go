@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
 	"nines/results"
 )
 
@@ -41,7 +40,7 @@ func TestGracefulRestartDoesNotDisableItsNodes(t *testing.T) {
 
 // The guard against stale polls applies only if every class disables its nodes.
 func TestOnlyInjectedCallsHaveClasses(t *testing.T) {
-	want := []faultkind.Class{faultkind.ClassOf("crash")}
+	want := []bench.FaultClass{bench.FaultClassOf("crash")}
 	for _, f := range []bench.Interval{
 		{Fault: "crash(leader(s1))"},
 		{Fault: "crash(random(1))"},

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/access"
 )
 
 // An Intent is what a request tried to do, whatever its outcome.
@@ -25,7 +24,7 @@ func (t *Trial) Intents() Intents {
 			continue
 		}
 		otherKey := func(m bench.Micro) bool { return m.Key != txn.Micros[0].Key }
-		all[t.Txns[i].ID] = Intent{Writes: access.TxnWrites(txn), SeveralKeys: slices.ContainsFunc(txn.Micros, otherKey)}
+		all[t.Txns[i].ID] = Intent{Writes: bench.TxnWrites(txn), SeveralKeys: slices.ContainsFunc(txn.Micros, otherKey)}
 	}
 	return all
 }
@@ -33,7 +32,7 @@ func (t *Trial) Intents() Intents {
 // Of returns the intent of a request. A transaction without a record is taken for a write.
 func (all Intents) Of(s *bench.Sample) Intent {
 	if s.Kind != bench.Transact {
-		return Intent{Writes: access.KindWrites(s.Kind)}
+		return Intent{Writes: bench.KindWrites(s.Kind)}
 	}
 	if intent, ok := all[s.Arg]; ok {
 		return intent

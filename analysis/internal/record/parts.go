@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/trialpart"
 	"nines/results"
 )
 
@@ -22,7 +21,7 @@ type LeadIn struct {
 // trial in one piece.
 func (in *Input) leadIn() LeadIn {
 	injected := spans(in.Faults, in.Facts.Duration)
-	if trialpart.Number(&in.Facts) == 1 || len(injected) == 0 || injected[0].Begins() >= in.Facts.Duration {
+	if results.PartNumber(&in.Facts) == 1 || len(injected) == 0 || injected[0].Begins() >= in.Facts.Duration {
 		return LeadIn{}
 	}
 	fault := injected[0].Begins()

@@ -4,8 +4,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // ChangesNothing reports whether an operation counts as a read for availability: it only reads, or its
@@ -18,7 +17,7 @@ func ChangesNothing(s *bench.Sample) bool {
 	case bench.CAS:
 		return s.Outcome == bench.OK && s.Result != s.Expect
 	case bench.Transact:
-		return s.Expect == readOnlyMark || recordvalues.IsMismatch(s)
+		return s.Expect == readOnlyMark || bench.IsMismatch(s)
 	}
 	return s.Kind == bench.Read
 }
@@ -30,7 +29,7 @@ const readOnlyMark uint64 = 1
 // markReadOnly returns the input with the marks that [ChangesNothing] needs. It leaves the caller's samples
 // as they are. A trial that nines recorded gets no marks, because its probes are plain reads and writes.
 func markReadOnly(in Input) Input {
-	if trialkind.Of(&in.Facts).KnowsWorkload() {
+	if results.KindOf(&in.Facts).KnowsWorkload() {
 		return in
 	}
 	ids := map[uint64]bool{}
@@ -44,7 +43,7 @@ func markReadOnly(in Input) Input {
 	}
 	in.Samples = slices.Clone(in.Samples)
 	for i := range in.Samples {
-		if s := &in.Samples[i]; s.Kind == bench.Transact && ids[s.Arg] && !recordvalues.IsMismatch(s) {
+		if s := &in.Samples[i]; s.Kind == bench.Transact && ids[s.Arg] && !bench.IsMismatch(s) {
 			s.Expect = readOnlyMark
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
 	"nines/internal/measurement/faultrecord"
 	"nines/internal/measurement/nodestate"
 )
@@ -63,7 +62,7 @@ func (t *Trial) stoppingParts() map[string][]stoppingPart {
 	byNode := map[string][]stoppingPart{}
 	for i := range t.Spans {
 		for _, p := range faultrecord.Own(&t.Spans[i].Interval) {
-			if p.Effect != faultkind.Stopped {
+			if p.Effect != bench.EffectStopped {
 				continue
 			}
 			for _, node := range p.Nodes {

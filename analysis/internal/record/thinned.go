@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 
 	"nines/bench"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -72,7 +71,7 @@ func ReadPacked(dir string, opts Thinning, adjust func(*results.Facts), packAbov
 	if err != nil {
 		return Input{}, err
 	}
-	kind := trialkind.Of(&r.Facts)
+	kind := results.KindOf(&r.Facts)
 	if kind.IsImported() && opts.Whole == 0 {
 		whole = wholeLog
 	}

@@ -11,10 +11,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
-	"nines/internal/measurement/belief"
 	"nines/internal/measurement/nodestate"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -62,7 +59,7 @@ func (t *Trial) IsSmall() bool {
 func (t *Trial) SeveralClocks() bool { return len(t.Facts.Agents) > 0 }
 
 // Kind says what recorded the trial, and what follows from that.
-func (t *Trial) Kind() trialkind.Kind { return trialkind.Of(&t.Facts) }
+func (t *Trial) Kind() results.TrialKind { return results.KindOf(&t.Facts) }
 
 // wasAway reports whether the prober was suspended or had no network at that time.
 func wasAway(f *results.Facts, at time.Duration) bool {
@@ -73,7 +70,7 @@ func wasAway(f *results.Facts, at time.Duration) bool {
 // requests then say nothing about the system, so the trial has no downtime, availability or recovery
 // metrics.
 func (t *Trial) ClientFailed() bool {
-	return t.Facts.FailureKind == recordvalues.ClientFailed || t.Facts.FailureKind == recordvalues.Unsupported
+	return t.Facts.FailureKind == results.ClientFailed || t.Facts.FailureKind == results.Unsupported
 }
 
 // ClosedLoop is the value of Facts.Arrivals for a closed loop.
@@ -91,7 +88,7 @@ func (t *Trial) IsProbe(s *bench.Sample) bool {
 
 // UsesTraffic reports whether a trial's outages are derived from its workload.
 func UsesTraffic(f *results.Facts) bool {
-	kind := trialkind.Of(f)
+	kind := results.KindOf(f)
 	return kind.OutagesFromWorkload() && kind.HasTimes()
 }
 
@@ -101,7 +98,7 @@ func (t *Trial) BeliefSamples() (all []bench.Sample) {
 		return nil
 	}
 	for s := range t.Each {
-		if belief.Recorded(s) {
+		if bench.RecordsBelief(s) {
 			all = append(all, *s)
 		}
 	}
@@ -113,7 +110,7 @@ func IsRequest(s *bench.Sample) bool { return s.Class != bench.Delivery && s.Cla
 
 // FoundValue reports whether s is a read or a compare-and-swap that returned the value of its key.
 func FoundValue(s *bench.Sample) bool {
-	return s.Outcome == bench.OK && (s.Kind == bench.Read || s.Kind == bench.CAS) && !recordvalues.IsMismatch(s)
+	return s.Outcome == bench.OK && (s.Kind == bench.Read || s.Kind == bench.CAS) && !bench.IsMismatch(s)
 }
 
 // MayHaveWritten reports whether s is a write or a compare-and-swap that took effect, or may have.

@@ -5,7 +5,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // Step returns a step of an operation. Its times are in seconds.
@@ -20,9 +20,9 @@ func Restarts(from float64, nodes ...string) bench.Operation {
 	for i, node := range nodes {
 		at := from + 3*float64(i)
 		o.Steps = append(o.Steps,
-			Step(recordvalues.StepStop, node, at, at+0.5),
-			Step(recordvalues.StepStart, node, at+0.5, at+0.6),
-			Step(recordvalues.StepReady, node, at+0.6, at+3))
+			Step(results.StepStop, node, at, at+0.5),
+			Step(results.StepStart, node, at+0.5, at+0.6),
+			Step(results.StepReady, node, at+0.6, at+3))
 	}
 	return o
 }

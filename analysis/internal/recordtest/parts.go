@@ -7,7 +7,6 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/trialpart"
 	"nines/results"
 )
 
@@ -72,7 +71,7 @@ func InParts(repeat int, all ...Failover) (parts []record.Input) {
 	for k, f := range all {
 		in := failoversAfter(time.Duration(min(k, 1))*6*time.Second, f)
 		in.Facts.Repeat = repeat
-		in.Facts.Trial = trialpart.Name(fmt.Sprint("x-", repeat), k+1)
+		in.Facts.Trial = results.PartName(fmt.Sprint("x-", repeat), k+1)
 		in.Facts.Episodes = &results.Episodes{Planned: len(all), Part: k + 1, First: k, Left: len(all) - k - 1, Delay: failoverDelay}
 		parts = append(parts, in)
 	}

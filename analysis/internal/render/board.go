@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
 )
 
@@ -65,7 +65,7 @@ func boardOf(run *view.Run, summaries []analysis.Summary) board {
 	var faults, latencies []panel
 	for _, f := range run.Faults {
 		for _, systems := range run.Comparable() {
-			p := panel{Title: section.FaultName(f) + settings(systems[0]), Metric: downtime.Label, Fault: oneLine(faultstages.Name(f.Spec))}
+			p := panel{Title: section.FaultName(f) + settings(systems[0]), Metric: downtime.Label, Fault: oneLine(faultexpr.ShortName(f.Spec))}
 			for _, s := range systems {
 				if in := s.Under(f); in.Scheduled() {
 					v := in.Value(downtime)

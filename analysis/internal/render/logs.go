@@ -9,10 +9,9 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/faultnodes"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
+	"nines/internal/measurement/faultrecord"
 	"nines/results"
 )
 
@@ -55,7 +54,7 @@ func readLogs(dir string, summaries []analysis.Summary) map[*analysis.Summary]tr
 	var all []candidate
 	for i := range summaries {
 		t := &summaries[i]
-		if !trialkind.Of(&t.Facts).HasNodeStates() || !filepath.IsLocal(t.Facts.Trial) {
+		if !results.KindOf(&t.Facts).HasNodeStates() || !filepath.IsLocal(t.Facts.Trial) {
 			continue
 		}
 		outages := outagesOf(t)
@@ -133,11 +132,11 @@ func lineOf(e logEntry) logLine {
 	l := logLine{at: e.At, Source: e.Node, Text: e.Line}
 	switch {
 	case e.Fault != nil:
-		l.Source, l.Class, l.Text = "fault", "fault", faultstages.Name(e.Fault.Fault)+" injected"
+		l.Source, l.Class, l.Text = "fault", "fault", faultexpr.ShortName(e.Fault.Fault)+" injected"
 		if e.Healed {
-			l.Text = faultstages.Name(e.Fault.Fault) + " healed"
+			l.Text = faultexpr.ShortName(e.Fault.Fault) + " healed"
 		}
-		l.Text += faultnodes.On(e.Fault)
+		l.Text += faultrecord.OnNodes(e.Fault)
 	case e.Event != nil:
 		l.Class, l.Text = "event", map[bench.EventKind]string{
 			bench.EventLeader: "became leader", bench.EventNoLeader: "knows no leader", bench.EventKilled: "stopped",

@@ -13,7 +13,6 @@ import (
 	"nines/analysis/plot"
 	"nines/analysis/project"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/machinekind"
 	"nines/results"
 )
 
@@ -128,7 +127,7 @@ func subtitle(r *section.Report) string {
 	if !m.Started.IsZero() {
 		parts = append(parts, m.Started.UTC().Format("2 January 2006 15:04 UTC"))
 	}
-	if kinds := len(machinekind.Of(r.All.Facts())); kinds > 1 {
+	if kinds := len(results.MachineKinds(r.All.Facts())); kinds > 1 {
 		return strings.Join(append(parts, fmt.Sprintf("%d kinds of machine", kinds)), " · ")
 	}
 	if m.Machine.CPU != "" {

@@ -12,9 +12,9 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialpart"
+	"nines/results"
 )
 
 // A trialView shows one trial over time.
@@ -77,7 +77,7 @@ func timelines(summaries []analysis.Summary, logs map[*analysis.Summary]trialLog
 // title summarises the group, so that a reader can decide whether to expand it.
 func (g *trialGroup) title(further bool) string {
 	noun, problems, longest := "trial", 0, g.Trials[0].trial
-	if slices.ContainsFunc(g.Trials, func(v trialView) bool { return !trialpart.IsWhole(&v.trial.Facts) }) {
+	if slices.ContainsFunc(g.Trials, func(v trialView) bool { return !results.IsWholeTrial(&v.trial.Facts) }) {
 		noun = "trial part"
 	}
 	if further {
@@ -209,7 +209,7 @@ func (o outage) describe(t *analysis.Summary) string {
 	}
 	for _, e := range slices.Backward(t.Episodes) {
 		if e.NA == "" && e.Start <= o.Start+o.Length/2 {
-			s.WriteString(", after " + faultstages.Name(e.Fault))
+			s.WriteString(", after " + faultexpr.ShortName(e.Fault))
 			if e.Targets != "" {
 				s.WriteString(" on " + e.Targets)
 			}

@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/redundancy"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
 )
 
@@ -49,12 +49,12 @@ func laggingReplicas(trials []*analysis.Summary, never bool) (all []laggingRepli
 
 // describe says how far the replica was behind and for how long, and what happened next.
 func (l laggingReplica) describe() string {
-	b, fault := l.Behind, faultstages.Name(l.episode.Fault)
+	b, fault := l.Behind, faultexpr.ShortName(l.episode.Fault)
 	loadEnded := b.To >= analysis.MS(l.trial.Facts.Duration.Seconds()*1000)
 	until := "the next fault began"
 	switch {
 	case b.Healed != "":
-		until = faultstages.Name(b.Healed) + " was healed"
+		until = faultexpr.ShortName(b.Healed) + " was healed"
 	case loadEnded:
 		until = "the load ended"
 	}

@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
 )
 
@@ -157,7 +157,7 @@ func byNodeDuringFaults(r *Report) Table {
 				m.Missing = metric.NotApplicable
 				shown = append(shown, m)
 			}
-			t.addValues(s, shown, systemCell(s), text(faultstages.InLabel(phase)))
+			t.addValues(s, shown, systemCell(s), text(faultexpr.ShortLabel(phase)))
 		}
 	}
 	t.define("Each phase runs from the injection to the end of healing. A node that received no request is n/a.")

@@ -7,7 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
 )
 
@@ -21,7 +21,7 @@ func (t *Table) noteNeverCaughtUp(systems []*view.System, faults []view.Fault) {
 			}
 		}
 		if names != nil {
-			t.note(fmt.Sprintf("%s after %s in %s.", neverCaughtUpLabel, faultstages.Name(f.Spec), humanize.All(names)))
+			t.note(fmt.Sprintf("%s after %s in %s.", neverCaughtUpLabel, faultexpr.ShortName(f.Spec), humanize.All(names)))
 		}
 	}
 }

@@ -8,10 +8,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/checkname"
-	"nines/internal/measurement/trialpart"
 	"nines/results"
 )
 
@@ -46,7 +44,7 @@ func failedValidity(r *Report) Table {
 		}
 		for _, g := range s.Gates {
 			if !g.Pass && g.Name != analysis.GateCorrect { // GateCorrect only repeats a consistency check
-				t.add(trialCell(s), text(checkname.Flaw(g.Name)), text(g.Saw), text(g.Do))
+				t.add(trialCell(s), text(results.CheckFlaw(g.Name)), text(g.Saw), text(g.Do))
 			}
 		}
 	}
@@ -58,7 +56,7 @@ func validityWarnings(r *Report) Table {
 	for _, s := range r.All.Trials {
 		for _, g := range s.Gates {
 			if g.Warn {
-				t.add(trialCell(s), text(checkname.Flaw(g.Name)), text(g.Saw), text(g.Do))
+				t.add(trialCell(s), text(results.CheckFlaw(g.Name)), text(g.Saw), text(g.Do))
 			}
 		}
 	}
@@ -86,7 +84,7 @@ func (m *repeats) add(f *results.Facts, row [3]Cell) {
 	if m.numbers[row] == nil {
 		m.rows = append(m.rows, row)
 	}
-	number := trialpart.Name(strconv.Itoa(f.Repeat), trialpart.Number(f))
+	number := results.PartName(strconv.Itoa(f.Repeat), results.PartNumber(f))
 	if entry := (numberedRow{row, number}); !m.has[entry] {
 		m.has[entry] = true
 		m.numbers[row] = append(m.numbers[row], number)
@@ -133,7 +131,7 @@ func validityChecks(s *view.System) Table {
 			case g.Warn:
 				result = Cell{Text: "warning", Severity: view.Warning}
 			}
-			all.add(&t.Facts, [3]Cell{text(faultstages.InLabel(g.Name)), result, text(g.Saw)})
+			all.add(&t.Facts, [3]Cell{text(faultexpr.ShortLabel(g.Name)), result, text(g.Saw)})
 		}
 	}
 	return all.table("Validity checks", Validity.Term())

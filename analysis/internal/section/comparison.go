@@ -10,7 +10,6 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -129,7 +128,7 @@ func ComparisonSummary(c *compare.Comparison, judged []compare.Judgement) Summar
 
 // adviceToRepeat is empty if a side is a watch or an import, whose commands have no --repeat.
 func adviceToRepeat(c *compare.Comparison, trials int) string {
-	once := func(s *analysis.Summary) bool { return !trialkind.Of(&s.Facts).HasScenario() }
+	once := func(s *analysis.Summary) bool { return !results.KindOf(&s.Facts).HasScenario() }
 	for _, p := range c.Pairs {
 		if slices.ContainsFunc(slices.Concat(p.A.Summaries(), p.B.Summaries()), once) {
 			return ""

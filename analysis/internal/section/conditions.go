@@ -6,9 +6,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/view"
-	"nines/internal/base/recordvalues"
 	"nines/internal/comparison/scorecard"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -26,7 +24,7 @@ func Conditions(run *view.Run) []Message {
 }
 
 func conditionsText(run *view.Run, shared sharedConditions) string {
-	if len(run.Trials) == 0 || !run.EveryKind(trialkind.Kind.StartedCluster) {
+	if len(run.Trials) == 0 || !run.EveryKind(results.TrialKind.StartedCluster) {
 		return ""
 	}
 	var clauses []string
@@ -46,22 +44,22 @@ func recordedConditions(run *view.Run) (shared sharedConditions) {
 	if len(run.Trials) == 0 || run.Any(func(f *results.Facts) bool { return f.Scenario == nil }) {
 		return shared
 	}
-	isShared := func(path string, has func(*recordvalues.Scenario) bool) bool {
+	isShared := func(path string, has func(*results.Scenario) bool) bool {
 		return !isAxis(run, path) && !run.Any(func(f *results.Facts) bool { return !has(f.Scenario) })
 	}
 	first := run.Trials[0].Facts.Scenario
 	for _, field := range first.Changed {
-		hasField := func(s *recordvalues.Scenario) bool { return slices.Contains(s.Changed, field) }
+		hasField := func(s *results.Scenario) bool { return slices.Contains(s.Changed, field) }
 		if field.Condition && isShared(field.Path, hasField) {
 			shared.fields = append(shared.fields, results.Variable{Name: field.Path, Value: field.Value})
 		}
 	}
 	depth := func(f results.Variable) int { return strings.Count(f.Name, ".") }
 	slices.SortStableFunc(shared.fields, func(a, b results.Variable) int { return depth(a) - depth(b) }) // the broadest first
-	if isShared("disk.kind", func(s *recordvalues.Scenario) bool { return s.DiskKind == first.DiskKind }) {
+	if isShared("disk.kind", func(s *results.Scenario) bool { return s.DiskKind == first.DiskKind }) {
 		shared.diskKind = first.DiskKind
 	}
-	if isShared("disk.sync", func(s *recordvalues.Scenario) bool { return s.DiskSync == first.DiskSync }) {
+	if isShared("disk.sync", func(s *results.Scenario) bool { return s.DiskSync == first.DiskSync }) {
 		shared.diskSync = &first.DiskSync
 	}
 	return shared
@@ -109,7 +107,7 @@ func disksOf(run *view.Run, shared sharedConditions) string {
 	switch {
 	case kind == "" && !hasLatency:
 		return ""
-	case !run.EveryKind(trialkind.Kind.InProcess): // a server's disk is that of its host
+	case !run.EveryKind(results.TrialKind.InProcess): // a server's disk is that of its host
 		return ""
 	case kind == "files":
 		return "real fsyncs"
@@ -137,7 +135,7 @@ func stepConditions(step scorecard.Step) string {
 	shared := recordedConditions(run)
 	// The systems of a scorecard can have different hosts, so it names a server's even if the scenario did not choose it.
 	host := results.Variable{Name: "host", Value: run.Trials[0].Facts.Host}
-	if !run.EveryKind(trialkind.Kind.InProcess) && !slices.Contains(shared.fields, host) {
+	if !run.EveryKind(results.TrialKind.InProcess) && !slices.Contains(shared.fields, host) {
 		shared.fields = slices.Insert(shared.fields, 0, host)
 	}
 	return conditionsText(run, shared)

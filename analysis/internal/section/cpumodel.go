@@ -8,12 +8,12 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // cpuTimeOf says what CPU time costs in those of the trials that ran in virtual time, as in "CPU time is free".
 func cpuTimeOf(trials []*analysis.Summary) string {
-	var costs []recordvalues.CPUCosts
+	var costs []results.CPUCosts
 	var free []*analysis.Summary
 	for _, t := range trials {
 		switch {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"nines/analysis/compare"
-	"nines/internal/base/shellword"
+	"nines/internal/base/humanize"
 	"nines/results"
 )
 
@@ -85,11 +85,11 @@ func Environment(m results.Manifest) []Fact {
 
 func describeSlice(s results.MergedSlice) string {
 	if s.Machine == nil {
-		return "missing; to run it: " + shellword.Join(s.ToComplete...)
+		return "missing; to run it: " + humanize.ShellWords(s.ToComplete...)
 	}
 	text := s.Machine.Host + ": " + s.Machine.OfTrial().Kind()
 	if s.ToComplete != nil {
-		text += "; did not finish; to resume it: " + shellword.Join(s.ToComplete...)
+		text += "; did not finish; to resume it: " + humanize.ShellWords(s.ToComplete...)
 	}
 	return text
 }

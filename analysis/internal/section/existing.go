@@ -11,7 +11,6 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -19,7 +18,7 @@ import (
 // nodes that were down, and incidents.
 func existingService(run *view.Run) (all []Message) {
 	for _, t := range run.Trials {
-		if !trialkind.Of(&t.Facts).OnExistingCluster() {
+		if !results.KindOf(&t.Facts).OnExistingCluster() {
 			continue
 		}
 		for _, m := range slices.Concat(nodesDown(t), incidentMessages(t), failedConnections(t)) {
@@ -98,7 +97,7 @@ func incidentMessages(t *analysis.Summary) (all []Message) {
 		order, groups[g] = appendNew(order, g), append(groups[g], i)
 	}
 	for _, g := range order {
-		if m := incidentMessage(groups[g], trialkind.Of(&t.Facts).IsWatch()); m.Text != "" {
+		if m := incidentMessage(groups[g], results.KindOf(&t.Facts).IsWatch()); m.Text != "" {
 			all = append(all, m)
 		}
 	}
@@ -153,7 +152,7 @@ func incidentLength(i results.Incident) string {
 // but reused their keys.
 func lossNotCounted(t *analysis.Summary) (Message, bool) {
 	how := "set probes.once to true"
-	if trialkind.Of(&t.Facts).IsWatch() {
+	if results.KindOf(&t.Facts).IsWatch() {
 		how = "add --lost"
 	}
 	wrote := slices.ContainsFunc(t.ByKind, func(k analysis.KindOut) bool { return k.Kind == "write" && k.Gaps.Measured })

@@ -8,8 +8,8 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/verdict"
 	"nines/analysis/internal/view"
+	"nines/bench"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
 	"nines/internal/base/humanize"
 	"nines/results"
 )
@@ -64,7 +64,7 @@ func faultCellsOfMatrix(r *Report) Table {
 
 // keepsUnsyncedData reports whether a fault looks like the failure of a machine, but spares its page cache.
 func keepsUnsyncedData(fault string) bool {
-	losesPower := func(c faultkind.Class) bool { return c.Restart == faultkind.AfterPowerLoss }
+	losesPower := func(c bench.FaultClass) bool { return c.Restart == bench.AfterPowerLoss }
 	return faultexpr.HasKind(fault, "host-down") && !faultexpr.HasClass(fault, losesPower)
 }
 

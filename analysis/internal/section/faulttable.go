@@ -6,7 +6,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/faultgrid"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 )
 
 // A Heat is what a cell of the table of faults by systems has besides its value.
@@ -33,7 +33,7 @@ func FaultTable(from *view.FaultTable, page func(*analysis.Summary) string) Tabl
 		fault := from.Rows[r].Fault
 		row := []Cell{text(label)}
 		for _, c := range from.Rows[r].Cells {
-			heat := &Heat{FaultCell: c, Table: from, Fault: faultstages.Name(fault.Spec), Shade: shade(c)}
+			heat := &Heat{FaultCell: c, Table: from, Fault: faultexpr.ShortName(fault.Spec), Shade: shade(c)}
 			if c.Trial != nil && page != nil {
 				heat.Link = page(c.Trial) + "#" + faultgrid.Anchor(c.Trial, fault)
 			}

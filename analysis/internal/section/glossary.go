@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"nines/analysis/internal/metric"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -89,7 +88,7 @@ func Concepts(f *results.Facts) []Term {
 	default:
 		all[Deadline].Definition += fmt.Sprintf(" In this run the deadline is %s, and clients time out after %s.", duration(f.Deadline), duration(f.Abandon))
 	}
-	if f != nil && trialkind.Of(f).OutagesFromWorkload() {
+	if f != nil && results.KindOf(f).OutagesFromWorkload() {
 		all[Outage].Definition = "A period in which requests failed or stalled, and none succeeded. This history has no probes, so the spacing of its requests limits the resolution, and a period in which nothing was sent is unobserved, not an outage."
 	}
 	if f != nil && f.Probe > 0 {

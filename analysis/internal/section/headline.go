@@ -8,7 +8,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -66,7 +65,7 @@ func clusterSize(s *view.System) string {
 		least, most = min(least, len(t.Facts.Nodes)), max(most, len(t.Facts.Nodes))
 	}
 	size := humanize.Counts(least, most, "node")
-	if trialkind.Of(s.Facts()).OnExistingCluster() { // the cluster may have more nodes than were named
+	if results.KindOf(s.Facts()).OnExistingCluster() { // the cluster may have more nodes than were named
 		size = humanize.Counts(least, most, "endpoint")
 	}
 	return " (" + size + shardCount(s) + ")"
@@ -213,7 +212,7 @@ func checked(properties []view.Property, trials []*analysis.Summary) Message {
 		if e := trials[0].Facts.Elsewhere; e != nil && e.Log != nil {
 			why = "a request log has no keys or values"
 		}
-		if trialkind.Of(&trials[0].Facts).IsWatch() && !g.Linearizable() {
+		if results.KindOf(&trials[0].Facts).IsWatch() && !g.Linearizable() {
 			return Message{Detail: "not checked, because these probes test only whether the service responds."}
 		}
 		return Message{Text: "not checked, because " + why + "."}

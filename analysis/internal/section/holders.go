@@ -3,12 +3,12 @@ package section
 import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // hasHolders reports whether all trials ran the workload leader-election.
 func hasHolders(run *view.Run) bool {
-	return len(run.Trials) > 0 && run.EveryKind(trialkind.Kind.ElectsHolder)
+	return len(run.Trials) > 0 && run.EveryKind(results.TrialKind.ElectsHolder)
 }
 
 // holderMetrics are the columns that an election adds to a table of downtime.

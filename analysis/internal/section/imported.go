@@ -10,7 +10,6 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/bench"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -23,7 +22,7 @@ const (
 // derivedOutages lists the longest outages of a history without probes, in the order of their start. It
 // includes those of only reads or only writes.
 func derivedOutages(run *view.Run, most int) Table {
-	if len(run.Trials) != 1 || !trialkind.Of(&run.Trials[0].Facts).OutagesFromWorkload() {
+	if len(run.Trials) != 1 || !results.KindOf(&run.Trials[0].Facts).OutagesFromWorkload() {
 		return Table{}
 	}
 	s := run.Trials[0]

@@ -8,13 +8,12 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
 // hasMessages reports whether all trials ran the workload messages.
 func hasMessages(run *view.Run) bool {
-	return len(run.Trials) > 0 && run.EveryKind(trialkind.Kind.UsesBroker)
+	return len(run.Trials) > 0 && run.EveryKind(results.TrialKind.UsesBroker)
 }
 
 // named returns metrics under the names that they have for the run's workload.
@@ -61,7 +60,7 @@ func messagesByFault(r *Report) Table {
 func exposureNote(run *view.Run) []Message {
 	exposed := func(t *analysis.Summary) bool {
 		m := t.Facts.Messages
-		return m != nil && m.Consumed && trialkind.Of(&t.Facts).StartedCluster() && slices.ContainsFunc(t.Checks, func(c analysis.Check) bool {
+		return m != nil && m.Consumed && results.KindOf(&t.Facts).StartedCluster() && slices.ContainsFunc(t.Checks, func(c analysis.Check) bool {
 			return c.Name == "durable" && c.Observed == analysis.VerdictOK && t.Facts.Guarantees.Survives.Covers(results.DurableOnCrash)
 		})
 	}

@@ -12,7 +12,6 @@ import (
 	"nines/analysis/internal/verdict"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -35,7 +34,7 @@ func unrecovered(run *view.Run) (all []Message) {
 			case c.Waiver != "":
 				m.Severity = view.Warning
 				m.Text += " This does not fail the run, because " + withFullStop(c.Waiver)
-			case mayBeSlow && !trialkind.Of(&trials[0].Facts).IsWatch():
+			case mayBeSlow && !results.KindOf(&trials[0].Facts).IsWatch():
 				m.Text += " See nodes/ in the trial's directory, and raise settle if recovery is only slow."
 			}
 			all = append(all, m)
@@ -75,7 +74,7 @@ func provenLoss(s *view.System) []Message {
 	}
 	m := Message{Severity: view.Failure, Label: "Data loss"}
 	switch lost := s.Value(metric.LostWrites.Metric()); {
-	case trialkind.Of(s.Facts()).UsesBroker() && writes.Lost > 0:
+	case results.KindOf(s.Facts()).UsesBroker() && writes.Lost > 0:
 		m.Text = messageLoss(s.Name, writes) + lossTiming(writes, s.Facts().Abandon)
 	case lost.Estimate > 0:
 		m.Text = fmt.Sprintf("%s lost %.0f of %.0f acknowledged writes.", s.Name, lost.Estimate, lost.Base)
@@ -159,7 +158,7 @@ func anomaliesIn(trials []*analysis.Summary) (seen, waivers []string, violated b
 	for _, t := range trials {
 		unwritten := 0 // two checks count these reads
 		for _, c := range t.Checks {
-			if c.Verdict != analysis.VerdictIllegal && c.Observed != analysis.VerdictIllegal || c.Name == "durable" || c.Name == "agreement" || trialkind.Of(&t.Facts).IsImported() {
+			if c.Verdict != analysis.VerdictIllegal && c.Observed != analysis.VerdictIllegal || c.Name == "durable" || c.Name == "agreement" || results.KindOf(&t.Facts).IsImported() {
 				continue
 			}
 			switch r := c.Reads; {

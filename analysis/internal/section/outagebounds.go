@@ -10,7 +10,6 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/bench"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -84,7 +83,7 @@ func widest(run *view.Run, shown []metric.Metric, selected func(*analysis.Summar
 			gaps = slices.Concat(gaps, selected(t, &shard.Gaps), selected(t, metric.OutagesOfKind(shard, bench.Write)))
 		}
 		for _, o := range gaps {
-			if o.Upper-o.Lower > max(least, gap.Upper-gap.Lower) && !trialkind.Of(&t.Facts).IsImported() && changesDowntime(run, shown, t, o) {
+			if o.Upper-o.Lower > max(least, gap.Upper-gap.Lower) && !results.KindOf(&t.Facts).IsImported() && changesDowntime(run, shown, t, o) {
 				if gap, where = o, "at "+millis(o.Start); len(run.Trials) > 1 {
 					where += " in trial " + t.Facts.Trial
 				}
@@ -97,7 +96,7 @@ func widest(run *view.Run, shown []metric.Metric, selected func(*analysis.Summar
 // changesDowntime reports whether the bounds of a gap could change one of the downtimes shown by over 10%.
 // A run with faults shows the downtime of each fault, which includes nothing before the first one.
 func changesDowntime(run *view.Run, shown []metric.Metric, t *analysis.Summary, gap analysis.Outage) bool {
-	if len(run.Faults) == 0 || !run.EveryKind(trialkind.Kind.KnowsFaults) {
+	if len(run.Faults) == 0 || !run.EveryKind(results.TrialKind.KnowsFaults) {
 		return true
 	}
 	system := run.Systems[slices.IndexFunc(run.Systems, func(s *view.System) bool { return slices.Contains(s.Trials, t) })]

@@ -14,9 +14,8 @@ import (
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/txn"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialpart"
 	"nines/results"
 )
 
@@ -46,17 +45,17 @@ func millis[T ~float64](ms T) string { return humanize.Trim(number.Text(analysis
 // FaultName is a fault with its scheduled length: kill(leader) for 3 s.
 func FaultName(f view.Fault) string {
 	if f.For <= 0 {
-		return faultstages.Name(f.Spec)
+		return faultexpr.ShortName(f.Spec)
 	}
-	return faultstages.Name(f.Spec) + " for " + millis(f.For)
+	return faultexpr.ShortName(f.Spec) + " for " + millis(f.For)
 }
 
 // TrialName names a trial by its system and repeat, and adds the part if it has several.
 func TrialName(s *analysis.Summary) string {
-	if trialpart.IsWhole(&s.Facts) {
+	if results.IsWholeTrial(&s.Facts) {
 		return wholeTrialName(s)
 	}
-	return fmt.Sprintf("%s part %d", wholeTrialName(s), trialpart.Number(&s.Facts))
+	return fmt.Sprintf("%s part %d", wholeTrialName(s), results.PartNumber(&s.Facts))
 }
 
 func wholeTrialName(s *analysis.Summary) string {

@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/internal/base/errorcount"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // How many different errors the summary names, and how many the table lists for each system.
@@ -78,7 +78,7 @@ func commonErrors(run *view.Run) []Message {
 		m.Label = "Most frequent error"
 		m.Detail = withFullStop("Further errors: " + strings.Join(parts[1:], "; "))
 	}
-	if ofProbes && !run.EveryKind(trialkind.Kind.OnlyProbesService) {
+	if ofProbes && !run.EveryKind(results.TrialKind.OnlyProbesService) {
 		m.Label += " of the probes"
 	}
 	return []Message{m}
@@ -154,7 +154,7 @@ func noOpNotes(run *view.Run, systems []*view.System) (all []Message) {
 		}
 		part, whole := n.in(trials)
 		m := Message{Label: "Note", Text: fmt.Sprintf("%s%% of the %s %s.", humanize.Digits(100*float64(part)/float64(whole)), subject, n.outcome)}
-		if !run.AnyKind(trialkind.Kind.IsImported) {
+		if !run.AnyKind(results.TrialKind.IsImported) {
 			m.Detail = n.advice
 		}
 		all = append(all, m)

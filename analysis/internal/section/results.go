@@ -9,7 +9,6 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -67,9 +66,9 @@ func (r *Report) results(short, errorsFollow bool) []Table {
 func resultsTitle(run *view.Run) string {
 	whole, faults := "run", ""
 	switch {
-	case run.AnyKind(trialkind.Kind.IsImported):
+	case run.AnyKind(results.TrialKind.IsImported):
 		whole = "recording"
-	case run.AnyKind(trialkind.Kind.IsWatch):
+	case run.AnyKind(results.TrialKind.IsWatch):
 		whole = "watch"
 	case len(run.Faults) == 0:
 		faults = ", without injected faults"
@@ -188,7 +187,7 @@ func (t *Table) noteLoad(run *view.Run, systems []*view.System) {
 			t.note("Throughput follows from the modeled costs of CPU time.")
 		case f.Arrivals == "closed" && f.Virtual:
 			t.note("Throughput in virtual time is simulated, and does not show capacity.")
-		case f.Arrivals == "closed" || trialkind.Of(f).IsImported() || due == 0:
+		case f.Arrivals == "closed" || results.KindOf(f).IsImported() || due == 0:
 		case done+1 >= keptUp*due: // one request may be in flight when the period ends
 			equal = append(equal, s.Name)
 		default:

@@ -10,9 +10,8 @@ import (
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -37,7 +36,7 @@ func aftereffectOf(t *analysis.Summary, e *analysis.Episode) (a aftereffect, ok 
 	after, down := view.StayedDown(t, e)
 	overloadedFor, overloaded := view.StayedOverloaded(t, e)
 	a = aftereffect{label: stayedDownLabel, trial: t, lasted: analysis.MS(after.Estimate)}
-	switch fault := faultstages.Name(last.Fault); {
+	switch fault := faultexpr.ShortName(last.Fault); {
 	case down && after.Censored:
 		a.text = fmt.Sprintf("the service was still down %s after %s was healed, when %s.", millis(a.lasted), fault, endOfEpisode(t, e))
 	case overloaded: // the end of an outage would read as a recovery
@@ -56,7 +55,7 @@ func aftereffectOf(t *analysis.Summary, e *analysis.Episode) (a aftereffect, ok 
 func aftereffects(s *view.System) (all []aftereffect) {
 	for _, t := range s.Trials {
 		saidElsewhere := withAnomaly(t, analysis.AnomalyNeverCameBack) != nil && !view.Retried(t)
-		if saidElsewhere || !trialkind.Of(&t.Facts).HasScenario() {
+		if saidElsewhere || !results.KindOf(&t.Facts).HasScenario() {
 			continue
 		}
 		for i := range t.Episodes {
@@ -127,7 +126,7 @@ func afterHealing(r *Report) Table {
 		for _, f := range r.Run.Faults {
 			in, n := s.Under(f), 0
 			for _, e := range in.Episodes {
-				if _, down := view.StayedDown(e.Trial, e.Episode); down && trialkind.Of(&e.Trial.Facts).HasScenario() {
+				if _, down := view.StayedDown(e.Trial, e.Episode); down && results.KindOf(&e.Trial.Facts).HasScenario() {
 					n++
 				}
 			}

@@ -7,9 +7,9 @@ import (
 
 	"nines/analysis/internal/view"
 	"nines/analysis/saturation"
-	"nines/internal/base/recordvalues"
 	"nines/internal/comparison/rounds"
 	"nines/internal/comparison/scorecard"
+	"nines/results"
 )
 
 // tiedAtPeak has a system c that is the slowest in the rounds, and ties with both others at its peak.
@@ -45,7 +45,7 @@ func TestPeakOfOneTrialIsNamed(t *testing.T) {
 
 func TestRoundsOfAScorecardHaveTheOrderOfItsOtherTables(t *testing.T) {
 	scores := []view.Score{{Name: "a"}, {Name: "b"}, {Name: "c"}}
-	scores[1].Origin = recordvalues.Reference
+	scores[1].Origin = results.Reference
 	card := scorecard.Card{Comparisons: []*rounds.Comparison{tiedAtPeak()}}
 	var got []string
 	for _, row := range scoresOfKind(scores, false).rounds(&card)[0].Rows {

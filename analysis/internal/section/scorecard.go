@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 	"nines/internal/comparison/scorecard"
-	"nines/internal/measurement/checkname"
+	"nines/results"
 )
 
 // A Scorecard is the content of a scorecard, in the order in which it is read.
@@ -168,7 +168,7 @@ func invalidatedBy(values ...view.Value) string {
 	for _, v := range values {
 		for _, r := range v.Validity.Reasons {
 			if v.Validity.Status == view.Invalid {
-				names = appendNew(names, checkname.Flaw(r.Check.Name))
+				names = appendNew(names, results.CheckFlaw(r.Check.Name))
 			}
 		}
 	}

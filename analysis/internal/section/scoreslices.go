@@ -9,8 +9,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
 	"nines/internal/comparison/scorecard"
-	"nines/internal/measurement/machinekind"
-	"nines/internal/measurement/slicerecord"
+	"nines/results"
 )
 
 // scoreMachines names the machine of a scorecard, or the machines of its slices.
@@ -21,7 +20,7 @@ func scoreMachines(c *scorecard.Card) Message {
 			humanize.Count(m.Cores, "core"), m.CPU, Version(c.Versions))}
 	}
 	return Message{Label: "Machines", Text: fmt.Sprintf("%s. On each, the load and all local nodes shared the cores; nines %s.",
-		slicerecord.Describe(c.Slices), Version(c.Versions))}
+		results.DescribeSlices(c.Slices), Version(c.Versions))}
 }
 
 // unequalMachines warns if the trials in real time of a merged scorecard ran on several kinds of machine.
@@ -55,7 +54,7 @@ func stepsByMachine(r *scorecard.Row) (kinds []string, steps map[string][]string
 	steps = make(map[string][]string)
 	byName := r.Steps.ByName()
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		for _, on := range machinekind.Of(view.Of(byName[name].Trials).Facts()) {
+		for _, on := range results.MachineKinds(view.Of(byName[name].Trials).Facts()) {
 			kind := on.Kind()
 			kinds = appendNew(kinds, kind)
 			steps[kind] = append(steps[kind], name)

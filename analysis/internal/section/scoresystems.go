@@ -7,7 +7,6 @@ import (
 
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
@@ -26,7 +25,7 @@ func scoredSystems(scores []view.Score) Table {
 			name += " = " + adapter
 		}
 		t.add(text(name), text(cmp.Or(string(s.Origin), "other")), text(cmp.Or(strings.Join(s.Changed, ", "), "none")))
-		if s.Origin == recordvalues.Reference {
+		if s.Origin == results.Reference {
 			t.note("A reference implementation was written for nines, and not for production. Its results reflect its own choices as well as its protocol.")
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	"nines/analysis/saturation"
 	"nines/analysis/stats"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/checkname"
 	"nines/results"
 )
 
@@ -239,7 +238,7 @@ func searchPoints(r *Report) Table {
 		for _, c := range y.Closed {
 			outcome := c.Failure
 			if outcome == "" && len(c.Gates) > 0 {
-				outcome = "invalid: " + checkname.Flaws(c.Gates)
+				outcome = "invalid: " + results.CheckFlaws(c.Gates)
 			}
 			add(y.Name, fmt.Sprintf("sessions=%d", c.Sessions), c.Standing, c.Throughput, c.P50, c.P99, absent(metric.NotApplicable), absent(metric.NotApplicable), outcome)
 		}

@@ -8,10 +8,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -28,7 +26,7 @@ func servingNodes(run *view.Run) (all []Message) {
 			if f := &t.Facts; f.Serving != nil {
 				sets = appendNew(sets, humanize.All(f.Serving))
 			}
-			notResent = cmp.Or(notResent, t.Facts.Notes[recordvalues.NoteDuplicates])
+			notResent = cmp.Or(notResent, t.Facts.Notes[results.NoteDuplicates])
 			leaked = cmp.Or(leaked, t.Facts.Notes[results.NoteGoroutinesLeft])
 			if text := t.Facts.Notes[results.NoteUnusableResponses]; text != "" {
 				malformed = append(malformed, text)
@@ -82,14 +80,14 @@ func nodesLeftDown(run *view.Run) (all []Message) {
 // describeLeftDown says which nodes of a trial never served again, or returns "".
 func describeLeftDown(t *analysis.Summary) string {
 	f := &t.Facts
-	if !trialkind.Of(f).StartedCluster() || f.Failure != "" || withAnomaly(t, analysis.AnomalyNeverCameBack) != nil {
+	if !results.KindOf(f).StartedCluster() || f.Failure != "" || withAnomaly(t, analysis.AnomalyNeverCameBack) != nil {
 		return ""
 	}
 	explained := func(node string) bool { return reportedBehind(t, node) }
 	if silent := slices.DeleteFunc(silentNodes(t), explained); len(silent) > 0 {
 		text := humanize.All(silent) + " had not served again when the load ended"
 		if last := lastHealed(t); last != nil {
-			text += fmt.Sprintf(", %s after %s was healed", millis(analysis.MS(f.Duration.Seconds()*1000)-last.End), faultstages.Name(last.Fault))
+			text += fmt.Sprintf(", %s after %s was healed", millis(analysis.MS(f.Duration.Seconds()*1000)-last.End), faultexpr.ShortName(last.Fault))
 		}
 		return text
 	}

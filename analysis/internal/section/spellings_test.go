@@ -12,8 +12,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultkind"
-	"nines/internal/measurement/faulteffect"
+	"nines/bench"
+	"nines/internal/measurement/nodestate"
 	"nines/internal/test/testenv"
 )
 
@@ -162,7 +162,7 @@ func respell(target, other string, decorate func(string) (fault, picked string),
 func crashAsPause(in *analysis.Input) {
 	f := &in.Faults[0]
 	f.Fault, f.Down = strings.Replace(f.Fault, "crash", "pause", 1), nil
-	f.Parts[0].Kind, f.Parts[0].Effect = "pause", faultkind.Paused
+	f.Parts[0].Kind, f.Parts[0].Effect = "pause", bench.EffectPaused
 }
 
 // episodeValues returns the episodes of a report without the fields that quote their fault.
@@ -172,7 +172,7 @@ func episodeValues(t *testing.T, r *Report) string {
 	for i := range episodes {
 		e := &episodes[i]
 		e.Fault, e.Targets, e.Evidence = "", "", ""
-		e.Effect = &faulteffect.Effect{Groups: e.Effect.Groups}
+		e.Effect = &nodestate.Remainder{Groups: e.Effect.Groups}
 	}
 	text, err := json.MarshalIndent([]any{episodes, r.Summaries[0].Verdict}, "", " ")
 	if err != nil {

@@ -7,12 +7,12 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 )
 
 // stageTimeline lists the stages of a long sequence, with what happened in one of its injections. It is empty for any other fault.
 func stageTimeline(run *view.Run, step view.Step) Table {
-	stages := faultstages.OfLong(step.Fault)
+	stages := faultexpr.LongStages(step.Fault)
 	e := timelineEpisode(run, step)
 	if e == nil {
 		t := newTable("Stages", 1, nameColumn("stage"), proseColumn("fault"))

@@ -9,8 +9,6 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/sweep"
 	"nines/analysis/internal/view"
-	"nines/internal/measurement/machinekind"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -25,7 +23,7 @@ const (
 // general tables only the results of each system.
 func (r *Report) Summary() Summary {
 	s := r.summary()
-	s.Headline = slices.Concat(Incomplete(r.Manifest.Incomplete()), s.Headline, RunWarnings(machinekind.Warnings(r.All.Facts())))
+	s.Headline = slices.Concat(Incomplete(r.Manifest.Incomplete()), s.Headline, RunWarnings(results.MachineWarnings(r.All.Facts())))
 	return s
 }
 
@@ -122,7 +120,7 @@ func (r *Report) overview(short bool) []Table {
 	}
 	latency.detail = !short
 	var outages, faults, failovers Table
-	if len(run.Faults) == 0 || !run.EveryKind(trialkind.Kind.KnowsFaults) { // a watch can have outages without a marked fault
+	if len(run.Faults) == 0 || !run.EveryKind(results.TrialKind.KnowsFaults) { // a watch can have outages without a marked fault
 		outages, failovers = outageOverview(run, systems), lossesByFailover(run, short)
 	}
 	planned, unplanned := splitMaintenance(run)
@@ -360,7 +358,7 @@ func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string
 		case metric.ReadDowntime:
 			t.define("Read downtime: time in which no read succeeded on any node.")
 		case metric.Downtime, metric.TotalDowntime:
-			if run.AnyKind(trialkind.Kind.OutagesFromWorkload) {
+			if run.AnyKind(results.TrialKind.OutagesFromWorkload) {
 				t.define("Downtime: time in which requests failed or stalled, and none succeeded (a full outage).")
 			} else {
 				t.define("Downtime: time in which no probe, or no request of the workload, succeeded (a full outage).")

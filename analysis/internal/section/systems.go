@@ -12,9 +12,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -97,14 +96,14 @@ func cost(r *Report) Table {
 	if r.Run.Any(func(f *results.Facts) bool { return f.WorkloadCost != nil }) {
 		t.note("Costs are those of the workload alone, without probes or faults. They were measured at the end of the trial.")
 	}
-	if r.Run.Any(func(f *results.Facts) bool { return record.CostIncludesProbes(f) && trialkind.Of(f).StartedCluster() }) {
+	if r.Run.Any(func(f *results.Facts) bool { return record.CostIncludesProbes(f) && results.KindOf(f).StartedCluster() }) {
 		t.note("These costs count probes as requests. For those of the workload alone, set probes.rate to 0.")
 	}
 	return t.pruned()
 }
 
 func steadyState(r *Report) Table {
-	if len(r.Run.Faults) == 0 || !r.Run.EveryKind(trialkind.Kind.KnowsFaults) || !slices.ContainsFunc(r.Run.Trials, func(s *analysis.Summary) bool { return s.Steady.To > 0 }) {
+	if len(r.Run.Faults) == 0 || !r.Run.EveryKind(results.TrialKind.KnowsFaults) || !slices.ContainsFunc(r.Run.Trials, func(s *analysis.Summary) bool { return s.Steady.To > 0 }) {
 		return Table{}
 	}
 	instant := func(label string, of func(*analysis.Steady) analysis.MS) metric.Metric {
@@ -200,7 +199,7 @@ func latencyBreakdown(s *analysis.Summary) Table {
 		case l.Node != "":
 			name = "sent to " + l.Node
 		case l.Phase != "":
-			name = faultstages.InLabel(l.Phase)
+			name = faultexpr.ShortLabel(l.Phase)
 		}
 		cell := func(m metric.Metric, x metric.Sample) Cell {
 			v := view.Single(m.Unit, x)

@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis/internal/tolerance"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
 )
 
@@ -127,7 +127,7 @@ func deviations(run *view.Run) Table {
 					}
 					good := count(x.Good)
 					good.Value.Base, good.OfBase = float64(x.Due), true
-					t.add(trialCell(s), text(cmp.Or(faultstages.Name(v.Fault), "none")), text(v.Leader), text(nodes), text([]string{"reads", "writes"}[i]), good,
+					t.add(trialCell(s), text(cmp.Or(faultexpr.ShortName(v.Fault), "none")), text(v.Leader), text(nodes), text([]string{"reads", "writes"}[i]), good,
 						text(shardsAvailable(x.Served, x.Partly, x.Keys)), text(shardsAvailable(x.Theory, 0, x.Keys)))
 				}
 			}
@@ -156,7 +156,7 @@ func notEvaluated(run *view.Run) Table {
 	for _, s := range run.Trials {
 		for _, v := range s.Tolerance {
 			if v.Unjudged != "" {
-				t.add(trialCell(s), text(cmp.Or(faultstages.Name(v.Fault), "none")), text(v.Unjudged))
+				t.add(trialCell(s), text(cmp.Or(faultexpr.ShortName(v.Fault), "none")), text(v.Unjudged))
 			}
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -31,7 +30,7 @@ func unprovenLoss(s *view.System) []Message {
 		return nil
 	}
 	noun := "acknowledged write"
-	if trialkind.Of(&first.Facts).UsesBroker() {
+	if results.KindOf(&first.Facts).UsesBroker() {
 		noun = "confirmed message"
 	}
 	text := fmt.Sprintf("%s lost between %d and %d of %s.", s.Name, writes.Lost, writes.LostUpper, humanize.Count(writes.Acknowledged, noun))
@@ -42,7 +41,7 @@ func unprovenLoss(s *view.System) []Message {
 	text += " " + capitalized(withFullStop(why))
 	switch {
 	case until == "":
-	case trialkind.Of(&first.Facts).IsWatch():
+	case results.KindOf(&first.Facts).IsWatch():
 		text += " For an exact count, keep the watch running until " + until + "."
 	default:
 		text += " For an exact count, raise settle, so that the trial waits until " + until + "."
@@ -56,9 +55,9 @@ func missingEvidence(f *results.Facts) (why, until string) {
 	down := downAtEnd(f)
 	const downText = "%s did not respond at the end, and may have them"
 	switch m := f.Messages; {
-	case trialkind.Of(f).IsImported():
+	case results.KindOf(f).IsImported():
 		return "the final reads of the history do not account for all of them", ""
-	case trialkind.Of(f).UsesBroker() && (m == nil || !m.Drained && m.DrainError == ""):
+	case results.KindOf(f).UsesBroker() && (m == nil || !m.Drained && m.DrainError == ""):
 		return "the queue was not drained", ""
 	case m != nil && !m.Drained:
 		return "they had not arrived when the drain gave up: " + m.DrainError, "the broker has redelivered them"

@@ -13,7 +13,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/saturation"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // PageSummary is [Report.Summary] for a page, whose first screen has only the headline and one table. So the headline
@@ -65,7 +65,7 @@ func (r *Report) mainResult(show func(view.Value) string) string {
 		return ""
 	case r.NeedsHeatMap():
 		return costliestRow(run, show)
-	case len(run.Faults) > 0 && run.EveryKind(trialkind.Kind.HasScenario):
+	case len(run.Faults) > 0 && run.EveryKind(results.TrialKind.HasScenario):
 		return costliestFault(run, show)
 	case run.External():
 		return observedDowntime(run, show)

@@ -12,7 +12,6 @@ import (
 	"nines/analysis/internal/verdict"
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -85,7 +84,7 @@ func (r *Report) violation(s *analysis.Summary, c *analysis.Check) Violation {
 	add("Not a violation", c.Waiver)
 	add("Closest fault", c.Fault)
 	add("Leader", c.Leaders)
-	if trialkind.Of(f).IsImported() || f.Expect != "" {
+	if results.KindOf(f).IsImported() || f.Expect != "" {
 		return v
 	}
 	add("System", f.Adapter+", "+strings.Join(append([]string{humanize.Count(len(f.Nodes), "node")}, settings(f)...), ", "))
@@ -96,7 +95,7 @@ func (r *Report) violation(s *analysis.Summary, c *analysis.Check) Violation {
 	default:
 		add("Guarantees", g.Source)
 	}
-	if f.Guarantees.Source != "" && trialkind.Of(f).StartedCluster() {
+	if f.Guarantees.Source != "" && results.KindOf(f).StartedCluster() {
 		add("Configuration and logs", "config/ and nodes/ in "+results.TrialsDir+"/"+f.Trial)
 	}
 	if len(r.Manifest.Command) > 0 {
@@ -115,7 +114,7 @@ func (r *Report) firstViolations() (tables []Table) {
 		for _, t := range s.Trials {
 			for k := range t.Checks {
 				c := &t.Checks[k]
-				if c.Verdict == analysis.VerdictIllegal && len(c.Witness) > 0 && !trialkind.Of(&t.Facts).IsImported() && (first == nil || c.Name == "durable" && first.Name != c.Name) {
+				if c.Verdict == analysis.VerdictIllegal && len(c.Witness) > 0 && !results.KindOf(&t.Facts).IsImported() && (first == nil || c.Name == "durable" && first.Name != c.Name) {
 					first = new(r.violation(t, c))
 				}
 			}

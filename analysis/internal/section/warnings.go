@@ -12,11 +12,10 @@ import (
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
+	"nines/bench"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/checkname"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // warnings formats the findings that concern the values in the tables.
@@ -38,7 +37,7 @@ func finding(run *view.Run, f view.Finding, tables []Table) Message {
 		m.Label = "Invalid"
 		m.Text, m.Detail = checkFinding(run, f, tables)
 	case view.OperationFailed:
-		if faultexpr.HasClass(f.Example.Fault, func(c faultkind.Class) bool { return c.Restart == faultkind.AfterCorruption }) {
+		if faultexpr.HasClass(f.Example.Fault, func(c bench.FaultClass) bool { return c.Restart == bench.AfterCorruption }) {
 			m.Label = "Corrupt file"
 			m.Text = fmt.Sprintf("A node stayed down after %s in %s. That is not a violation, and any downtime is counted.", f.Example.Fault, trialsOf(f.Trials))
 			m.Detail = sentence(f.Example.Evidence)
@@ -55,7 +54,7 @@ func finding(run *view.Run, f view.Finding, tables []Table) Message {
 		}
 		slices.Sort(checks)
 		m.Text = fmt.Sprintf("nines restarted %s, and shows the last attempt.", trialsOf(f.Trials))
-		m.Detail = fmt.Sprintf("An earlier attempt was invalid (%s).", checkname.Flaws(slices.Compact(checks)))
+		m.Detail = fmt.Sprintf("An earlier attempt was invalid (%s).", results.CheckFlaws(slices.Compact(checks)))
 	case view.SharedMachine:
 		peak := 0
 		for _, t := range f.Trials {
@@ -99,7 +98,7 @@ func checkFinding(run *view.Run, f view.Finding, tables []Table) (text, evidence
 	const most = 3
 	var names []string
 	for _, g := range f.Checks[:min(len(f.Checks), most)] {
-		names = append(names, checkname.Flaw(g.Name))
+		names = append(names, results.CheckFlaw(g.Name))
 	}
 	if len(f.Checks) > most {
 		names = append(names, "others")
@@ -172,7 +171,7 @@ func timeoutNote(run *view.Run) []Message {
 // overloadWarning names the trials whose latency is that of a growing queue.
 func overloadWarning(run *view.Run) []Message {
 	overloaded := slices.DeleteFunc(slices.Clone(run.Trials), func(t *analysis.Summary) bool {
-		return !trialkind.Of(&t.Facts).HasScenario() || !view.Overloaded(t)
+		return !results.KindOf(&t.Facts).HasScenario() || !view.Overloaded(t)
 	})
 	if len(overloaded) == 0 {
 		return nil
@@ -190,7 +189,7 @@ func refusalWarning(run *view.Run) []Message {
 	var refused, due uint64
 	for _, t := range run.Trials {
 		n := view.Refusals(t)
-		kind := trialkind.Of(&t.Facts)
+		kind := results.KindOf(&t.Facts)
 		// A trial that only observes a service is there to see it fail.
 		expectsSuccess := kind.HasScenario() && !kind.OnlyObserves() && len(t.Episodes) == 0
 		if expectsSuccess && isMany(n, t.Counts.Due) {
@@ -218,7 +217,7 @@ func overloadNote(run *view.Run) []Message {
 		advice = " If that is an overload, lower " + validity.ProbeRateField + "."
 	}
 	late := func(t *analysis.Summary) bool {
-		return trialkind.Of(&t.Facts).HasScenario() && 10*t.Counts.Good < 9*t.Counts.OK && !view.Overloaded(t)
+		return results.KindOf(&t.Facts).HasScenario() && 10*t.Counts.Good < 9*t.Counts.OK && !view.Overloaded(t)
 	}
 	if slices.ContainsFunc(slow, late) {
 		advice += " If this latency is expected, raise load.deadline."

@@ -7,8 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // uncounted returns notes on what was not counted as outages.
@@ -19,7 +18,7 @@ func uncounted(run *view.Run) (notes []Message) {
 		}
 		var unobserved, until time.Duration
 		for _, a := range t.Facts.Away { // sorted by start, and may overlap
-			if a.Why == recordvalues.OutOfSpace { // the warning about the early stop covers it
+			if a.Why == results.OutOfSpace { // the warning about the early stop covers it
 				continue
 			}
 			unobserved += max(0, min(a.To, t.Facts.Duration)-max(a.From, until)) + a.Slept
@@ -35,7 +34,7 @@ func uncounted(run *view.Run) (notes []Message) {
 // shorterPauses describes the pauses below the minimum length of an outage, and how to lower that.
 func shorterPauses(t *analysis.Summary) string {
 	least, advice := millis(t.Gaps.Threshold), ""
-	switch kind := trialkind.Of(&t.Facts); {
+	switch kind := results.KindOf(&t.Facts); {
 	case kind.HasFixedMinOutage():
 		least, advice = duration(t.Facts.MinOutage), " Lower --least to count them."
 	case kind.OutagesFromWorkload():

@@ -5,7 +5,7 @@ import (
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // wrongEvents are the counts of the events that breach a guarantee.
@@ -15,7 +15,7 @@ func wrongEvents() []metric.Metric {
 
 // watcherOverview describes the events of whole trials. It has the counts of wrong events only if there are any.
 func watcherOverview(run *view.Run, systems []*view.System) Table {
-	if !run.AnyKind(trialkind.Kind.HasWatchers) {
+	if !run.AnyKind(results.TrialKind.HasWatchers) {
 		return Table{}
 	}
 	shown := metrics(metric.EndToEndP50, metric.EndToEndP99, metric.SilentlyBehind)
@@ -40,7 +40,7 @@ func watcherOverview(run *view.Run, systems []*view.System) Table {
 
 // watchersByFault attributes the watchers' results to faults.
 func watchersByFault(r *Report) Table {
-	if !r.Run.AnyKind(trialkind.Kind.HasWatchers) {
+	if !r.Run.AnyKind(results.TrialKind.HasWatchers) {
 		return Table{}
 	}
 	t := faultDetails(r, "Watchers by fault", append(metrics(metric.SilentlyBehind), wrongEvents()...), nil)

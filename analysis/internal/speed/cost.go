@@ -7,7 +7,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // Servers is the resource usage of all nodes' processes.
@@ -26,12 +26,12 @@ type PerOp struct {
 
 // spent returns the resources that the workload used alone or, if that was not measured apart, those of the
 // measured period.
-func (t *trial) spent() recordvalues.WorkloadCost {
+func (t *trial) spent() results.WorkloadCost {
 	f := &t.Facts
 	if f.WorkloadCost != nil {
 		return *f.WorkloadCost
 	}
-	spent := recordvalues.WorkloadCost{Requests: t.succeeded(), CPU: f.CPU, Cost: f.Cost}
+	spent := results.WorkloadCost{Requests: t.succeeded(), CPU: f.CPU, Cost: f.Cost}
 	if f.Usage != nil && f.Usage.Servers != nil {
 		spent.ServerCPU = f.Usage.Servers.CPU
 	}

@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/measurement/nodestate"
 )
 
@@ -89,7 +89,7 @@ func (t *trial) survival(i int, f record.Span) Survival {
 		switch {
 		case j == i:
 		case other.Start < f.HealFrom && other.End > f.Start:
-			v.Unjudged = "another fault was active: " + faultstages.Name(other.Fault)
+			v.Unjudged = "another fault was active: " + faultexpr.ShortName(other.Fault)
 		case other.End <= f.Start:
 			before = max(before, other.End)
 		}

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"nines/analysis/internal/flaws"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -29,7 +28,7 @@ func Affecting(f *results.Facts, gates []Gate, impacts []flaws.Impact, group fla
 // WarningInvalidates reports whether a warning of the check makes the values that it affects unreliable,
 // as a failure would. The trial itself stays valid, so its exit code does not change.
 func WarningInvalidates(name string, f *results.Facts) bool {
-	return name == GateLagInLatency || name == GateBaseline && !trialkind.Of(f).KnowsFaults()
+	return name == GateLagInLatency || name == GateBaseline && !results.KindOf(f).KnowsFaults()
 }
 
 // Withholds reports whether the metrics of a group must not be shown or compared, because they are latencies and

@@ -9,7 +9,6 @@ import (
 	"nines/analysis/stats"
 	"nines/bench"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
 )
 
 // arrivals checks that the scheduled and the actual send times are as regular or as random as the
@@ -59,7 +58,7 @@ func (t *trial) arrivals(punctual bool, late *lateness) (g Gate, affects scope, 
 
 // addsRequests reports whether a fault sends requests outside the arrival process.
 func addsRequests(f bench.Interval) bool {
-	return faultexpr.HasKind(f.Fault, faultkind.Requests, faultkind.ReadKeys)
+	return faultexpr.HasKind(f.Fault, bench.KindRequests, bench.KindReadKeys)
 }
 
 // arrivalBins are the bins in which arrivals are counted.

@@ -14,7 +14,7 @@ import (
 	"nines/analysis/internal/verdict"
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialpart"
+	"nines/results"
 )
 
 // Thresholds of the validity checks.
@@ -161,7 +161,7 @@ func (t *trial) enoughUnlessSpared(s *Measured) Gate {
 		return warned(enough(s))
 	}
 	g := enough(s)
-	if g.Pass || trialpart.IsWhole(&t.Facts) || len(t.Faults) == 0 {
+	if g.Pass || results.IsWholeTrial(&t.Facts) || len(t.Faults) == 0 {
 		return g
 	}
 	expected := int(s.Counts.Due) * t.Facts.Episodes.Planned / len(t.Faults)

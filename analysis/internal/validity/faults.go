@@ -7,7 +7,7 @@ import (
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 )
 
 // Validity checks of the fault injections.
@@ -68,13 +68,13 @@ func (t *trial) injections(name string, own, peers []int) (Gate, scope) {
 	unhealed := slices.IndexFunc(void, func(i int) bool { return !harmless(&t.Faults[i]) })
 	example := void[max(0, unhealed)]
 	f := &t.Faults[example]
-	what := fmt.Sprintf("Injection %d, %s, had no observable effect.", example+1, faultstages.Name(f.Fault))
+	what := fmt.Sprintf("Injection %d, %s, had no observable effect.", example+1, faultexpr.ShortName(f.Fault))
 	remedy := "Check the fault's target, or let it last longer."
 	switch {
 	case f.Error != "":
-		what = fmt.Sprintf("Injection %d, %s, failed: %s", example+1, faultstages.Name(f.Fault), fullStop(f.Error))
+		what = fmt.Sprintf("Injection %d, %s, failed: %s", example+1, faultexpr.ShortName(f.Fault), fullStop(f.Error))
 	case record.InjectedTooLate(f, t.End):
-		what = fmt.Sprintf("Injection %d, %s, was delayed until the load had ended.", example+1, faultstages.Name(f.Fault))
+		what = fmt.Sprintf("Injection %d, %s, was delayed until the load had ended.", example+1, faultexpr.ShortName(f.Fault))
 		remedy = "An injection waits for its target and for earlier faults, so increase the duration."
 	}
 	if len(own) > 1 {

@@ -12,7 +12,6 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
@@ -113,7 +112,7 @@ func (t *trial) skippedRequests() (Gate, scope) {
 		saw += fmt.Sprintf(" It canceled another %d among equally slow requests that failed. They are in the estimated error rate, but cannot breach a threshold on it.", inferred)
 	}
 	do := "Lower the rate, or lower --timeout if requests hang."
-	if slices.ContainsFunc(t.Facts.Away, func(a results.Away) bool { return a.Why == recordvalues.OutOfSpace }) {
+	if slices.ContainsFunc(t.Facts.Away, func(a results.Away) bool { return a.Why == results.OutOfSpace }) {
 		do = "nines cancels its requests when the cluster is out of space, so free some."
 	}
 	return warning(GateSent, len(t.Forgotten) == 0 && inferred == 0, saw, do), func(p *metricPeriod) []flaws.Impact {

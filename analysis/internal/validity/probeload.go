@@ -1,7 +1,6 @@
 package validity
 
 import (
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -20,7 +19,7 @@ func ProbeRate(f *results.Facts) float64 {
 // ProbesDominate reports whether probes.rate, and not load.rate, decides most of a trial's traffic. A watch and
 // an imported history have neither field.
 func ProbesDominate(f *results.Facts) bool {
-	if !trialkind.Of(f).HasScenario() {
+	if !results.KindOf(f).HasScenario() {
 		return false
 	}
 	workload := f.Rate

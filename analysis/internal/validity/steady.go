@@ -10,7 +10,6 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -24,7 +23,7 @@ func remedy(s *speed.Steady, f *results.Facts) string {
 		steps = append(steps, "lower "+ProbeRateField)
 	}
 	switch {
-	case trialkind.Of(f).OnExistingCluster():
+	case results.KindOf(f).OnExistingCluster():
 		steps = append(steps, "measure when the cluster's other traffic is steady")
 	case f.CPULimit > 0:
 		steps = append(steps, "raise cpu.limit")
@@ -39,7 +38,7 @@ func settled(s *speed.Steady, f *results.Facts) Gate {
 	const name = GateSteady
 	warmup := f.Warmup
 	switch {
-	case trialkind.Of(f).OnlyObserves():
+	case results.KindOf(f).OnlyObserves():
 		return gate(name, true, "This was not checked, because a change in the latency of an observed service is a result.", "")
 	case f.Profile != nil:
 		return gate(name, true, "This was not checked, because the load is meant to change.", "")

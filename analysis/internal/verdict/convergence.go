@@ -9,11 +9,9 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/divergence"
 	"nines/internal/measurement/shard"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -53,7 +51,7 @@ func (t *trial) neverCameBack() (c Check, ok bool) {
 	}
 	if len(t.Spans) > 0 {
 		healed := slices.MaxFunc(t.Spans, func(a, b record.Span) int { return cmp.Compare(a.End, b.End) })
-		c.Why += fmt.Sprintf(", even %.0f s after %s was healed", (last - healed.End).Seconds(), faultstages.Name(healed.Fault))
+		c.Why += fmt.Sprintf(", even %.0f s after %s was healed", (last - healed.End).Seconds(), faultexpr.ShortName(healed.Fault))
 	}
 	if damaged := t.downWithDamage(); len(damaged) > 0 {
 		c.Why += "; " + describeDamaged(damaged)
@@ -126,11 +124,11 @@ func (t *trial) agreement(facts results.Facts) Check {
 	switch {
 	case !shard.Replicates(&facts):
 		c.Why = "not claimed: the nodes do not replicate each other"
-	case facts.Replicas != nil && facts.Replicas.Reference == "" && trialkind.Of(&facts).OnExistingCluster(): // the user may lack a permission
+	case facts.Replicas != nil && facts.Replicas.Reference == "" && results.KindOf(&facts).OnExistingCluster(): // the user may lack a permission
 		c.Why = "no replica could be read: " + facts.Replicas.Nodes[0].Error
 	case facts.Replicas != nil:
 		c.Verdict, c.Anomaly, c.Why = compareData(facts.Replicas, facts.Statuses)
-	case trialkind.Of(&facts).OnExistingCluster():
+	case results.KindOf(&facts).OnExistingCluster():
 		c.Why = "other clients also write to this cluster, so its nodes' final states cannot be compared"
 	case facts.Guarantees.Partitioned && slices.ContainsFunc(facts.Statuses, hasDigest):
 		c.Verdict, c.Anomaly, c.Why = t.compareShardDigests(facts.Shards, facts.Statuses)
@@ -162,7 +160,7 @@ func (t *trial) compareShardDigests(shards []results.Shard, statuses []results.F
 
 // compareDigests compares nodes by the digests that they report.
 func (t *trial) compareDigests(nodes []string, statuses []results.Final) (v Verdict, anomaly, why string) {
-	if split := divergence.Find(statuses); split != nil {
+	if split := results.FindDivergence(statuses); split != nil {
 		t.narrow(split)
 		return VerdictIllegal, AnomalyDiverged, split.String()
 	}

@@ -6,7 +6,7 @@ import (
 	"nines/analysis/internal/watches"
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // The anomalies of a watch.
@@ -30,7 +30,7 @@ type eventGuarantee struct {
 func (t *trial) eventCheckers() (all []checker) {
 	h := t.events
 	ordered, complete := "were in the order of their revisions", "lacked no change, other than by a reported compaction"
-	if t.Facts.Guarantees.Watches == recordvalues.LatestValue {
+	if t.Facts.Guarantees.Watches == results.LatestValue {
 		ordered, complete = "never went back to an earlier value of a key", "lacked no key's latest value"
 	}
 	for _, g := range []eventGuarantee{
@@ -60,9 +60,9 @@ func (t *trial) checkEvents(g *eventGuarantee) Check {
 	switch {
 	case h.Unreadable != nil:
 		c.Verdict, c.Why = VerdictUnknown, "the history could not be read: "+h.Unreadable.Error()
-	case level == recordvalues.UncheckedWatches:
+	case level == results.UncheckedWatches:
 		c.Verdict, c.Why = VerdictNA, "not claimed: --watches is none"
-	case level == recordvalues.LatestValue && g.anomaly == AnomalyRepeatedEvent:
+	case level == results.LatestValue && g.anomaly == AnomalyRepeatedEvent:
 		c.Verdict, c.Why = VerdictNA, "not claimed: its watchers read the current value, which they may have read before"
 	case len(g.breaches) > 0:
 		t.addBreach(&c, g)

@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/results"
 )
 
@@ -111,7 +111,7 @@ func (t *trial) worstFailure() (needed results.DurabilityLevel, cause string) {
 		}
 	}
 	for i := range t.Spans {
-		raise(record.DurabilityNeeded(&t.Spans[i].Interval), faultstages.Name(t.Spans[i].Fault))
+		raise(record.DurabilityNeeded(&t.Spans[i].Interval), faultexpr.ShortName(t.Spans[i].Fault))
 	}
 	for _, e := range t.Events {
 		staging := func(f record.Span) bool { return f.Staged > 0 && f.Staged <= e.At && e.At < f.Start }

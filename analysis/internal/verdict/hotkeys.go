@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 )
 
 // A watch sends all its probes to a few keys, so parts by key would not fit in memory. But with only reads and writes
@@ -127,7 +126,7 @@ func zonesOf(each pass) (*zones, error) {
 func (z *zones) allocate(each pass) error {
 	writes := 0
 	err := each(func(s *bench.Sample) error {
-		if s.Kind != bench.Read && s.Kind != bench.Write || recordvalues.IsMismatch(s) || s.Done < s.Sent {
+		if s.Kind != bench.Read && s.Kind != bench.Write || bench.IsMismatch(s) || s.Done < s.Sent {
 			return errNotSplittable
 		}
 		if _, known := z.keys[s.Key]; !known {

@@ -9,7 +9,6 @@ import (
 	"nines/analysis/internal/record"
 	"nines/bench"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
@@ -141,7 +140,7 @@ func (v sentValues) invented(m bench.Micro, found bench.Found, by time.Duration)
 	unsent := func(value uint64) bool {
 		key := m.Key
 		if m.Kind == bench.Scan {
-			if value == recordvalues.UntrackedValue {
+			if value == bench.UntrackedValue {
 				return false
 			}
 			key = max(key, v.highest[value])

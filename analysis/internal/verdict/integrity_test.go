@@ -6,7 +6,6 @@ import (
 
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/test/golden"
 	"nines/results"
 )
@@ -53,7 +52,7 @@ func TestIntegrity(t *testing.T) {
 		{"a correct scan", scan(6), ""},
 		{"a scan that reaches the test of the write privilege", func(s *recordtest.Script) {
 			s.Facts.Object = bench.Ranges
-			s.Transact(5, 1, one(bench.Scan, 6, 5), bench.Found{List: []uint64{70, 80, recordvalues.UntrackedValue}})
+			s.Transact(5, 1, one(bench.Scan, 6, 5), bench.Found{List: []uint64{70, 80, bench.UntrackedValue}})
 		}, ""},
 		{"a counter", func(s *recordtest.Script) {
 			s.Transact(3, 1, one(bench.Add, 9, 1))

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/divergence"
+	"nines/results"
 )
 
 // A reading is what one node reported about its state machine. It was read between from and at.
@@ -108,7 +108,7 @@ func (t *trial) firstRewind() (why string) {
 }
 
 // narrow bounds the first difference of each group by the digests that the nodes reported during the trial.
-func (t *trial) narrow(split *divergence.Split) {
+func (t *trial) narrow(split *results.Divergence) {
 	reference := t.digestsOf(split.Groups[0].Nodes)
 	for i := 1; i < len(split.Groups); i++ {
 		g := &split.Groups[i]

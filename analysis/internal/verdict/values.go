@@ -9,7 +9,6 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 )
 
 // A value was discarded if the authoritative copy of its key later held an older value, and never held it
@@ -75,7 +74,7 @@ func (t *trial) valuesOf(ops []bench.Sample) valueHistories {
 			}
 			v.writes++
 			v.written, v.sent, v.acknowledged = true, min(v.sent, s.Sent), max(v.acknowledged, done)
-		case s.Kind != bench.Read && s.Outcome == bench.Rejected, recordvalues.IsMismatch(s):
+		case s.Kind != bench.Read && s.Outcome == bench.Rejected, bench.IsMismatch(s):
 			all.of(s.Key, s.Arg).rejected = true
 		}
 	}

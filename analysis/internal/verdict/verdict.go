@@ -12,7 +12,6 @@ import (
 	"nines/analysis/internal/loss"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/belief"
 )
 
 // Result is the outcome of the checks of one trial.
@@ -47,7 +46,7 @@ func newTrial(recorded *loss.Fates) *trial {
 
 // isOnKeys reports whether the checks of keys need a sample. They need none of the watchers, whose markers follow the
 // final reads, and none of the contenders' beliefs.
-func isOnKeys(s *bench.Sample) bool { return s.Class != bench.Delivery && !belief.Recorded(s) }
+func isOnKeys(s *bench.Sample) bool { return s.Class != bench.Delivery && !bench.RecordsBelief(s) }
 
 // Of checks a trial.
 func Of(recorded *loss.Fates) Result {

@@ -12,10 +12,8 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/base/faultnodes"
-	"nines/internal/base/faultstages"
-	"nines/internal/base/recordvalues"
-	"nines/internal/measurement/belief"
+	"nines/internal/base/faultexpr"
+	"nines/internal/measurement/faultrecord"
 )
 
 // describeRole describes the role of the node that an operation was sent to, or returns "" if it is
@@ -25,7 +23,7 @@ func (t *trial) describeRole(s *bench.Sample) string {
 	role, newest := l.RoleAt(t.AnsweredBy(s), s.Sent), l.LeaderAt(s.Sent)
 	replaced := role.Leader != newest.Node
 	switch {
-	case belief.Recorded(s), newest.Node == "" || role.Down || record.HasShardGroups(&t.Facts):
+	case bench.RecordsBelief(s), newest.Node == "" || role.Down || record.HasShardGroups(&t.Facts):
 		return ""
 	case role.Leads && replaced:
 		return "deposed leader"
@@ -122,7 +120,7 @@ func (t *trial) witness(i int) Witness {
 // placeOf returns the node that answered an operation, or the contender of a campaign or a resign, in which no node
 // takes part.
 func (t *trial) placeOf(s *bench.Sample) string {
-	if belief.Recorded(s) {
+	if bench.RecordsBelief(s) {
 		return bench.ContenderName(s.User)
 	}
 	return t.AnsweredBy(s)
@@ -149,7 +147,7 @@ func (t *trial) describeOp(s *bench.Sample) string {
 		return t.describeWatch(s)
 	case s.Kind == bench.Write:
 		return fmt.Sprintf("write %s to %s", arg, key)
-	case recordvalues.IsMismatch(s) && s.Kind == bench.CAS:
+	case bench.IsMismatch(s) && s.Kind == bench.CAS:
 		return fmt.Sprintf("swap %s for %s in %s, which had another value", names.Value(s.Expect), arg, key)
 	case s.Kind == bench.CAS && s.Outcome == bench.OK && s.Result != s.Expect:
 		return fmt.Sprintf("swap %s for %s in %s, which was %s", names.Value(s.Expect), arg, key, names.Value(s.Result))
@@ -245,12 +243,12 @@ func (t *trial) activeFaults(from, to time.Duration, name func(*record.Span) str
 
 // faultLabel returns a fault's number and text.
 func faultLabel(f *record.Span) string {
-	return fmt.Sprintf("fault %d %s", f.Index+1, faultstages.Name(f.Fault))
+	return fmt.Sprintf("fault %d %s", f.Index+1, faultexpr.ShortName(f.Fault))
 }
 
 // faultDetail returns a fault's label with its nodes and times.
 func (t *trial) faultDetail(f *record.Span) string {
-	text := faultLabel(f) + faultnodes.On(&f.Interval)
+	text := faultLabel(f) + faultrecord.OnNodes(&f.Interval)
 	if names := t.names(); names != nil && names.Wire == nil {
 		return text + " (" + names.Span(f.Start, f.End) + ")"
 	}

@@ -10,8 +10,6 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
-	"nines/internal/measurement/belief"
 )
 
 const (
@@ -116,7 +114,7 @@ func bar(s *bench.Sample, instants []time.Duration) string {
 // describeOnKeys describes what s did to the given keys, and what it read there.
 func (t *trial) describeOnKeys(s *bench.Sample, keys map[uint64]bool, records txnRecords) string {
 	isGuarded := s.Kind == bench.Write && s.Expect != 0
-	if recordvalues.IsMismatch(s) && s.Kind == bench.CAS || isGuarded || belief.Recorded(s) {
+	if bench.IsMismatch(s) && s.Kind == bench.CAS || isGuarded || bench.RecordsBelief(s) {
 		return t.describeOp(s)
 	}
 	var found []bench.Found
@@ -150,7 +148,7 @@ func (t *trial) describeOnKeys(s *bench.Sample, keys map[uint64]bool, records tx
 // outcomeWord returns a prefix with the outcome of s, or "" if it succeeded.
 func outcomeWord(s *bench.Sample) string {
 	switch {
-	case recordvalues.IsMismatch(s):
+	case bench.IsMismatch(s):
 		return "no effect: "
 	case s.Outcome == bench.OK:
 		return ""

@@ -5,7 +5,6 @@ import (
 
 	"nines/analysis"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
 	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
@@ -13,13 +12,13 @@ import (
 // This file says where a simulated fault is unlike the real one.
 
 func dropsMessages(f *results.Facts) bool {
-	return f.Transport == recordvalues.MessageTransport || f.Transport == "" && f.Host == "inproc"
+	return f.Transport == results.MessageTransport || f.Transport == "" && f.Host == "inproc"
 }
 
 // Transport returns the transport of a trial's links, or "" if it used the connections of a real server.
 func Transport(f *results.Facts) string {
 	if dropsMessages(f) {
-		return recordvalues.MessageTransport
+		return results.MessageTransport
 	}
 	return f.Transport
 }
@@ -27,9 +26,9 @@ func Transport(f *results.Facts) string {
 // LinkWords says how the links of a trial behave under faults. It continues "The links".
 func LinkWords(f *results.Facts) string {
 	switch Transport(f) {
-	case recordvalues.MessageTransport:
+	case results.MessageTransport:
 		return "drop whole messages (transport=messages)"
-	case recordvalues.TCPTransport:
+	case results.TCPTransport:
 		return "behave like TCP, so lost packets are retransmitted and hold up later messages (transport=tcp)"
 	}
 	return "are the servers' own connections"

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -141,10 +140,10 @@ func (all *findings) add(f Finding, trial *analysis.Summary, check *analysis.Gat
 // External reports whether nines only observed the system: it was watched, or its history was
 // recorded elsewhere. Such a run cannot be repeated with --repeat.
 func (r *Run) External() bool {
-	return !r.EveryKind(trialkind.Kind.StartedCluster)
+	return !r.EveryKind(results.TrialKind.StartedCluster)
 }
 
 // Untimed reports whether the run is an imported history that has only the order of its operations.
 func (r *Run) Untimed() bool {
-	return !r.EveryKind(trialkind.Kind.HasTimes)
+	return !r.EveryKind(results.TrialKind.HasTimes)
 }

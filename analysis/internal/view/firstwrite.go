@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"nines/analysis/internal/metric"
-	"nines/internal/measurement/trialkind"
+	"nines/results"
 )
 
 // FirstWrite returns the time from the fault to the first successful write. ok is true if that adds to what
@@ -15,7 +15,7 @@ func (in Injections) FirstWrite() (first Value, ok bool) {
 	switch {
 	case !(first.Estimate > 0 && downtime.Estimate > 0) || first.Censored:
 		return first, false
-	case first.Estimate > downtime.Estimate && (downtime.Censored || !trialkind.Of(&in.Episodes[0].Trial.Facts).KnowsFaults()):
+	case first.Estimate > downtime.Estimate && (downtime.Censored || !results.KindOf(&in.Episodes[0].Trial.Facts).KnowsFaults()):
 		return first, false // in a watch, the difference is only how early the annotation was typed
 	}
 	// Each of the two values may be off by its resolution.

@@ -6,13 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
 // An Identity is what a scorecard says about a system besides its name.
 type Identity struct {
-	Origin  recordvalues.Origin
+	Origin  results.Origin
 	Changed []string // see [ChangedSettings]
 	// Qualifiers are the settings and conditions, in words, without which the name would suggest another system.
 	Qualifiers []string
@@ -28,7 +27,7 @@ func (id Identity) Qualify(name string) string {
 
 // CompareOrigin orders the reference implementations after all other systems.
 func (id Identity) CompareOrigin(other Identity) int {
-	rank := map[recordvalues.Origin]int{recordvalues.Reference: 1}
+	rank := map[results.Origin]int{results.Reference: 1}
 	return cmp.Compare(rank[id.Origin], rank[other.Origin])
 }
 
@@ -70,7 +69,7 @@ func ChangedSettings(f *results.Facts) (all []string) {
 func identify(scores []Score) {
 	var libraries []*results.Facts
 	for i := range scores {
-		if f := scores[i].Facts(); f.Implementation.Origin == recordvalues.Library {
+		if f := scores[i].Facts(); f.Implementation.Origin == results.Library {
 			libraries = append(libraries, f)
 		}
 	}
@@ -98,7 +97,7 @@ func leftVirtualTime(f *results.Facts) bool { return f.Host == "inproc" && !f.Vi
 func qualifiers(f *results.Facts, libraries []*results.Facts) (words []string) {
 	for _, name := range slices.Sorted(maps.Keys(f.Settings)) {
 		changed := slices.Contains(f.NonDefault, name)
-		expected := f.Implementation.Origin == recordvalues.Reference &&
+		expected := f.Implementation.Origin == results.Reference &&
 			slices.ContainsFunc(libraries, func(l *results.Facts) bool { return l.Settings[name] == "true" })
 		switch value := f.Settings[name]; {
 		case value == "false" && (changed || expected):

@@ -7,7 +7,6 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/internal/measurement/trialpart"
 	"nines/results"
 )
 
@@ -16,7 +15,7 @@ type Trial []*analysis.Summary
 
 // WholeTrials groups summaries into trials.
 func WholeTrials(summaries []*analysis.Summary) (all []Trial) {
-	for _, parts := range trialpart.Group(summaries, func(s *analysis.Summary) *results.Facts { return &s.Facts }) {
+	for _, parts := range results.GroupParts(summaries, func(s *analysis.Summary) *results.Facts { return &s.Facts }) {
 		all = append(all, parts)
 	}
 	return all
@@ -39,10 +38,10 @@ func AllRequests(summaries []*analysis.Summary) (all []*analysis.Summary) {
 }
 
 // Name is the name of the trial, which is that of its first part.
-func (t Trial) Name() string { return trialpart.Trial(&t[0].Facts) }
+func (t Trial) Name() string { return results.TrialOfPart(&t[0].Facts) }
 
 // Complete reports whether no part is missing.
-func (t Trial) Complete() bool { return trialpart.AreAll(len(t), &t[len(t)-1].Facts) }
+func (t Trial) Complete() bool { return results.AreAllParts(len(t), &t[len(t)-1].Facts) }
 
 // Duration is the length of all measured periods, without the lead-ins that the later parts repeat.
 func (t Trial) Duration() (total time.Duration) {

@@ -8,7 +8,6 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/stats"
 	"nines/internal/base/faultexpr"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -36,7 +35,9 @@ func (r *Run) Wins(s *System, id metric.ID, f Fault) bool {
 // faults, for one that starts with a fault, or for a watch that was annotated in its first second.
 func (r *Run) HasBaseline() bool {
 	const shortest = 1000 // ms
-	annotatedEarly := func(t *analysis.Summary) bool { return !trialkind.Of(&t.Facts).KnowsFaults() && t.Steady.To < shortest }
+	annotatedEarly := func(t *analysis.Summary) bool {
+		return !results.KindOf(&t.Facts).KnowsFaults() && t.Steady.To < shortest
+	}
 	hasRequests := func(t *analysis.Summary) bool { return t.Steady.Response.N > 0 }
 	return len(r.Faults) > 0 && slices.ContainsFunc(r.Trials, hasRequests) && !slices.ContainsFunc(r.Trials, annotatedEarly)
 }

@@ -14,7 +14,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/internal/base/faultexpr"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -101,13 +100,13 @@ func (r *Run) Any(is func(*results.Facts) bool) bool {
 }
 
 // AnyKind reports whether the answer to a question about the kind of a trial is yes for some trial.
-func (r *Run) AnyKind(question func(trialkind.Kind) bool) bool {
-	return r.Any(func(f *results.Facts) bool { return question(trialkind.Of(f)) })
+func (r *Run) AnyKind(question func(results.TrialKind) bool) bool {
+	return r.Any(func(f *results.Facts) bool { return question(results.KindOf(f)) })
 }
 
 // EveryKind is like [Run.AnyKind], for all trials.
-func (r *Run) EveryKind(question func(trialkind.Kind) bool) bool {
-	return !r.Any(func(f *results.Facts) bool { return !question(trialkind.Of(f)) })
+func (r *Run) EveryKind(question func(results.TrialKind) bool) bool {
+	return !r.Any(func(f *results.Facts) bool { return !question(results.KindOf(f)) })
 }
 
 // DowntimeMetric is the metric by which faults are summarised: write downtime, or the length of

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 )
 
 // A Step is one step of the fault schedule. It is injected once per trial, or repeatedly if it has the
@@ -36,7 +36,7 @@ func (r *Run) Steps() []Step {
 }
 
 // Name returns the fault for a label.
-func (s Step) Name() string { return faultstages.Name(s.Fault) }
+func (s Step) Name() string { return faultexpr.ShortName(s.Fault) }
 
 // Is reports whether an episode is an injection of this step.
 func (s Step) Is(e *analysis.Episode) bool { return s.Index == e.Step && s.Fault == e.Fault }

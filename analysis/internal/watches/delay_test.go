@@ -8,12 +8,12 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/watches"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // steady returns a history in which each watcher gets each write at the time that arrival gives for its acknowledgement.
 func steady(writes int, arrival func(node int, acknowledged time.Duration) time.Duration) *stream {
-	s := &stream{level: recordvalues.EveryChange, watchers: make([][]bench.Sample, 3)}
+	s := &stream{level: results.EveryChange, watchers: make([][]bench.Sample, 3)}
 	for i := range writes {
 		s.write(uint64(i%keys), bench.OK, true)
 	}

@@ -7,7 +7,6 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
@@ -19,7 +18,7 @@ const (
 
 // A stream is a correct history under construction: writes, and what one watcher on each node received.
 type stream struct {
-	level    recordvalues.WatchLevel
+	level    results.WatchLevel
 	writes   []bench.Sample
 	changes  []bench.Sample // the writes that took effect, with their revision in Result
 	watchers [][]bench.Sample
@@ -60,7 +59,7 @@ func (s *stream) event(node int, at time.Duration, c bench.Sample, through uint6
 
 // generate returns a history with rejected writes, writes whose outcome is unknown, errors, and compactions or
 // skipped values.
-func generate(r *rand.Rand, level recordvalues.WatchLevel, writes int) *stream {
+func generate(r *rand.Rand, level results.WatchLevel, writes int) *stream {
 	s := &stream{level: level, watchers: make([][]bench.Sample, 3)}
 	for range writes {
 		switch key := r.Uint64N(keys); r.IntN(20) {
@@ -73,7 +72,7 @@ func generate(r *rand.Rand, level recordvalues.WatchLevel, writes int) *stream {
 		}
 	}
 	for node := range s.watchers {
-		if level == recordvalues.EveryChange {
+		if level == results.EveryChange {
 			s.deliverEveryChange(r, node)
 		} else {
 			s.deliverLatestValues(r, node)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // Each function of this file checks one guarantee for one watcher. One wrong event breaches only one of them.
@@ -25,10 +25,10 @@ type Breaches struct {
 }
 
 // Check finds the breaches of what a level guarantees.
-func (h *History) Check(level recordvalues.WatchLevel) (b Breaches) {
+func (h *History) Check(level results.WatchLevel) (b Breaches) {
 	for _, w := range h.Watchers {
 		b.Unwritten = append(b.Unwritten, h.written(w)...)
-		if level == recordvalues.LatestValue {
+		if level == results.LatestValue {
 			b.Reordered = append(b.Reordered, w.orderedByKey()...)
 			b.Missed = append(b.Missed, h.complete(w, func(x *write, by *entry) bool { return w.has[x.index] <= by.at })...)
 			continue

@@ -11,16 +11,16 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/watches"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/test/testenv"
+	"nines/results"
 )
 
-var levels = []recordvalues.WatchLevel{recordvalues.EveryChange, recordvalues.LatestValue}
+var levels = []results.WatchLevel{results.EveryChange, results.LatestValue}
 
 // failedChecks returns the checks of events that did not pass.
 func failedChecks(in analysis.Input) []analysis.Check {
 	return slices.DeleteFunc(analysis.Checks(in), func(c analysis.Check) bool {
-		unclaimed := c.Name == "events-unique" && in.Facts.Guarantees.Watches == recordvalues.LatestValue
+		unclaimed := c.Name == "events-unique" && in.Facts.Guarantees.Watches == results.LatestValue
 		return !strings.HasPrefix(c.Name, "events-") || c.Verdict == analysis.VerdictOK || unclaimed && c.Verdict == analysis.VerdictNA
 	})
 }
@@ -81,11 +81,11 @@ func drop(s *stream, events *[]bench.Sample, i int) uint64 {
 	if i+1 == len(*events) || s.writeOf(e).Outcome != bench.OK {
 		return 0
 	}
-	if next := (*events)[i+1]; next.Kind != bench.Receive || next.Expect == 0 || s.level == recordvalues.LatestValue && e.Expect != 0 {
+	if next := (*events)[i+1]; next.Kind != bench.Receive || next.Expect == 0 || s.level == results.LatestValue && e.Expect != 0 {
 		return 0
 	}
 	*events = slices.Delete(*events, i, i+1)
-	if s.level == recordvalues.LatestValue { // the finding names the first of the key's changes that the watcher lacks
+	if s.level == results.LatestValue { // the finding names the first of the key's changes that the watcher lacks
 		return (*events)[i].Arg
 	}
 	return e.Arg
@@ -130,7 +130,7 @@ func ofFutureWrite(s *stream, e *bench.Sample) bool {
 func TestPlantedErrorsAreNamed(t *testing.T) {
 	every, latest := levels[:1], levels[1:]
 	for name, c := range map[string]struct {
-		levels []recordvalues.WatchLevel
+		levels []results.WatchLevel
 		plant  plant
 		check  string
 	}{
@@ -179,8 +179,8 @@ func plantOnce(r *rand.Rand, s *stream, node int, p plant) (revision uint64) {
 
 // The level decides, and not the system's name.
 func TestSkippedValuesBreachOnlyTheStrongerLevel(t *testing.T) {
-	s := generate(rand.New(rand.NewPCG(1, 3)), recordvalues.LatestValue, 200)
-	s.level = recordvalues.EveryChange
+	s := generate(rand.New(rand.NewPCG(1, 3)), results.LatestValue, 200)
+	s.level = results.EveryChange
 	if !slices.ContainsFunc(failedChecks(s.input()), func(c analysis.Check) bool { return c.Anomaly == "missed event" }) {
 		t.Error("skipped values passed as every change")
 	}

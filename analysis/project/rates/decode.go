@@ -6,7 +6,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/analysis/project"
-	"nines/bench"
+	"nines/internal/base/suggest"
 	"nines/internal/base/tree"
 )
 
@@ -47,7 +47,7 @@ func (d *decoder) entry(key, value *yaml.Node) project.Entry {
 		case "assumption":
 			e.Assumption = d.Text(v)
 		default:
-			d.Failf(k, "%s: %w", key.Value, bench.UnknownName("field", k.Value, fieldNames))
+			d.Failf(k, "%s: %w", key.Value, suggest.Unknown("field", k.Value, fieldNames))
 		}
 	})
 	d.check(key, &e, given)

@@ -12,7 +12,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/analysis/project"
-	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 // rate parses a frequency, or a mapping of low, mid and high frequencies. The rate is per node if it is
@@ -28,7 +28,7 @@ func (d *decoder) rate(n *yaml.Node, perNodeField bool) (r project.Range, perNod
 		seen++
 		level, ok := levels[k.Value]
 		if !ok {
-			d.Failf(k, "%w", bench.UnknownName("field of a rate", k.Value, []string{"low", "mid", "high"}))
+			d.Failf(k, "%w", suggest.Unknown("field of a rate", k.Value, []string{"low", "mid", "high"}))
 			return
 		}
 		f := d.frequency(v, perNodeField)

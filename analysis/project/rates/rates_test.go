@@ -8,7 +8,6 @@ import (
 	"nines/analysis/project"
 	"nines/chaos"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func parse(t *testing.T, text string) project.Table {
@@ -112,7 +111,7 @@ func TestRefused(t *testing.T) {
 		"a: {per_year: 1, source: [x]}",
 	} {
 		_, err := Parse("rates.yaml", []byte(text))
-		messagetest.Error(t, messages, text, err, "rates.yaml")
+		golden.Error(t, messages, text, err, "rates.yaml")
 	}
 	_, err := Parse("r", []byte("a: {per_year: x}\nb: {per_year: -1}"))
 	if n := strings.Count(err.Error(), "\n") + 1; n != 2 {

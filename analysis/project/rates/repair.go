@@ -9,7 +9,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/analysis/project"
-	"nines/bench"
+	"nines/internal/base/suggest"
 	"nines/internal/base/tree"
 )
 
@@ -40,7 +40,7 @@ func (d *decoder) repair(n *yaml.Node) (r project.Repair) {
 		case "empirical":
 			r = d.empirical(v)
 		default:
-			d.Failf(k, "%w", bench.UnknownName("repair", k.Value, repairNames))
+			d.Failf(k, "%w", suggest.Unknown("repair", k.Value, repairNames))
 		}
 	})
 	if d.Wrong() == before && seen != 1 {
@@ -62,7 +62,7 @@ func (d *decoder) durations(n *yaml.Node, of string, names ...string) map[string
 				return
 			}
 		}
-		d.Failf(k, "%w", bench.UnknownName("field of "+of, k.Value, names))
+		d.Failf(k, "%w", suggest.Unknown("field of "+of, k.Value, names))
 	})
 	if n.Kind == yaml.MappingNode && len(out) == 0 {
 		d.Failf(n, "%s: %s is missing", of, names[0])

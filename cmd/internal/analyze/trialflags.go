@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/results"
 	"nines/results/history"
 )
@@ -23,7 +22,7 @@ func WatchesOf(f *results.Facts) string {
 	case f.Object != bench.Watches:
 		return ""
 	case f.Cut:
-		return string(recordvalues.UncheckedWatches)
+		return string(results.UncheckedWatches)
 	}
 	return string(f.Guarantees.Watches)
 }

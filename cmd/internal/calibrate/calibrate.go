@@ -21,7 +21,6 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/internal/base/humanize"
-	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -78,7 +77,7 @@ func (c *Request) calibrate(ctx context.Context, t console.Terminal, p calibrati
 func (c *Request) createDir() (dir string, undo func() bool, err error) {
 	dir = c.Out
 	if dir == "" {
-		dir = resultdir.DefaultName("calibrate", slicing.Slice{})
+		dir = resultdir.DefaultName("calibrate", results.Slice{})
 	} else if _, err := os.Stat(filepath.Join(dir, results.ManifestFile)); err == nil {
 		dir = filepath.Join(dir, results.CalibrationDir)
 	}

@@ -9,6 +9,7 @@ import (
 	"nines/analysis/claims"
 	"nines/analysis/threshold"
 	"nines/bench/scenario"
+	"nines/cmd/internal/claimsfile"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
@@ -30,7 +31,7 @@ type claimsRun struct {
 
 // runClaims runs the scenarios of the claims in a file, or of the built-in claims if none is named.
 func runClaims(ctx context.Context, t console.Terminal, c *claimsRun) error {
-	all, err := exit.InterruptibleValue(ctx, func() (*claims.File, error) { return Read(redact.FromContext(ctx), c.File, c.Outside) })
+	all, err := exit.InterruptibleValue(ctx, func() (*claimsfile.File, error) { return Read(redact.FromContext(ctx), c.File, c.Outside) })
 	if err != nil {
 		return exit.BadInput(err)
 	}
@@ -57,8 +58,8 @@ func runClaims(ctx context.Context, t console.Terminal, c *claimsRun) error {
 }
 
 // Read reads the claims, and the scenarios that test them.
-func Read(secrets *redact.Secrets, file string, outside assembly.Outside) (*claims.File, error) {
-	name, data := claims.BuiltinName, claims.BuiltinText()
+func Read(secrets *redact.Secrets, file string, outside assembly.Outside) (*claimsfile.File, error) {
+	name, data := claimsfile.BuiltinName, claimsfile.BuiltinText()
 	if file != "" {
 		var err error
 		if data, err = text.ReadFile(file, text.MostYAML); err != nil {
@@ -67,7 +68,7 @@ func Read(secrets *redact.Secrets, file string, outside assembly.Outside) (*clai
 		name = file
 		secrets.Learn(string(data)) // parse errors may quote the file
 	}
-	all, err := claims.Parse(name, data, thresholdreport.Catalog(outside...))
+	all, err := claimsfile.Parse(name, data, thresholdreport.Catalog(outside...))
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +81,7 @@ func Read(secrets *redact.Secrets, file string, outside assembly.Outside) (*clai
 }
 
 // testable checks that the scenario of every claim can decide it.
-func testable(all *claims.File) error {
+func testable(all *claimsfile.File) error {
 	var errs []error
 	for _, c := range all.Claims {
 		for _, p := range c.Parts {
@@ -105,7 +106,7 @@ func (c *claimsRun) command() []string {
 }
 
 // plans returns the runs that test the claims.
-func (c *claimsRun) plans(all *claims.File) (plans []runner.Plan) {
+func (c *claimsRun) plans(all *claimsfile.File) (plans []runner.Plan) {
 	for _, e := range all.Experiments {
 		plans = append(plans, runner.Plan{Name: e.Run, Scenario: e.Scenario, Command: c.command()})
 	}
@@ -113,7 +114,7 @@ func (c *claimsRun) plans(all *claims.File) (plans []runner.Plan) {
 }
 
 // begin creates the directory of the runs and saves the claims in it.
-func (c *claimsRun) begin(all *claims.File, plans []runner.Plan, target *kubetarget.Target) (*runner.Series, error) {
+func (c *claimsRun) begin(all *claimsfile.File, plans []runner.Plan, target *kubetarget.Target) (*runner.Series, error) {
 	s, err := runner.NewSeries(c.Out, "claims", c.command(), plans, target)
 	if err != nil {
 		return nil, err

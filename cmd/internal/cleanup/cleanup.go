@@ -16,16 +16,16 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/server"
 	"nines/cmd/internal/exit"
 	"nines/internal/base/humanize"
-	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/footprint"
 )
 
 // Request holds the arguments of nines cleanup.
 type Request struct {
-	Client clientfuncs.Funcs // must have Stored or StoredAmong
-	Queues []string          // the names for StoredAmong
+	Client server.ClientFuncs // must have Stored or StoredAmong
+	Queues []string           // the names for StoredAmong
 	Nodes  []host.Place
 	Idle   time.Duration // how long data must go without a write to count as left behind
 	DryRun bool

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/internal/existing/clientfuncs"
+	"nines/adapters/server"
 	"nines/internal/existing/footprint"
 	"nines/internal/test/golden"
 )
@@ -52,7 +52,7 @@ func TestRun(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			store := &fakeStore{watches: c.watches}
-			c.Client, c.Nodes, c.Idle = clientfuncs.Of(store), []host.Place{{Name: "n1"}}, 10*time.Second
+			c.Client, c.Nodes, c.Idle = server.FuncsOf(store), []host.Place{{Name: "n1"}}, 10*time.Second
 			var out strings.Builder
 			if err := c.Run(t.Context(), &out, &out); err != nil || !slices.Equal(store.removed, c.removed) {
 				t.Errorf("%s: removed %q, want %q: %v", name, store.removed, c.removed, err)
@@ -75,7 +75,7 @@ func (fakeFinder) StoredAmong(context.Context, host.Place, []string) ([]footprin
 func TestQueues(t *testing.T) {
 	messages := golden.Open(t)
 	for name, queues := range map[string][]string{"noted": nil, "named": {"nines_BBBBBBBBBBBB", "nines_CCCCCCCCCCCC"}} {
-		r := Request{Client: clientfuncs.Of(fakeFinder{}), Queues: queues, Nodes: []host.Place{{Name: "n1"}}, Idle: time.Millisecond, DryRun: true}
+		r := Request{Client: server.FuncsOf(fakeFinder{}), Queues: queues, Nodes: []host.Place{{Name: "n1"}}, Idle: time.Millisecond, DryRun: true}
 		var out strings.Builder
 		if err := r.Run(t.Context(), &out, &out); err != nil || strings.Count(out.String(), "would remove") != 1 {
 			t.Errorf("%s: want one queue to be removed: %v\n%s", name, err, &out)
@@ -87,7 +87,7 @@ func TestQueues(t *testing.T) {
 func TestNodesWithTheirOwnDataAreAllListed(t *testing.T) {
 	for perNode, want := range map[bool]int{false: 1, true: 2} {
 		store := &fakeStore{watches: []string{"KILLED"}}
-		r := Request{Client: clientfuncs.Of(store), Nodes: []host.Place{{Name: "n1"}, {Name: "n2"}}, Force: true}
+		r := Request{Client: server.FuncsOf(store), Nodes: []host.Place{{Name: "n1"}, {Name: "n2"}}, Force: true}
 		r.Client.StoresPerNode = func() bool { return perNode }
 		var out strings.Builder
 		if err := r.Run(t.Context(), &out, &out); err != nil || len(store.removed) != want {

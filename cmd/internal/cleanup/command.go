@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"nines/adapters"
+	"nines/adapters/server"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/watch"
-	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/footprint"
 )
 
@@ -64,7 +64,7 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 		return exit.BadInput(err)
 	}
 	defer client.Server.Close()
-	funcs := clientfuncs.Of(client.Server)
+	funcs := server.FuncsOf(client.Server)
 	if err := c.checkListing(funcs); err != nil {
 		return exit.BadInput(err)
 	}
@@ -75,7 +75,7 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 }
 
 // checkListing returns an error unless the client can list its data as the flags ask.
-func (c *Command) checkListing(client clientfuncs.Funcs) error {
+func (c *Command) checkListing(client server.ClientFuncs) error {
 	for _, name := range c.Queue {
 		if _, ok := footprint.PrefixOf(name); !ok {
 			return fmt.Errorf("--queue %q: want the name of a queue of nines, which is nines_ and 12 capital letters or digits", name)

@@ -11,8 +11,8 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/overrides"
 	"nines/cmd/internal/runner"
-	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
+	"nines/results"
 )
 
 // RoleFlags are the flags of a command that writes to an existing database.
@@ -34,7 +34,7 @@ type BaselineFlag struct {
 
 // SliceFlag makes a command do one slice of its work.
 type SliceFlag struct {
-	Slice slicing.Slice `placeholder:"I/N" group:"Many machines:" help:"Do only slice I of N, such as 2/6. Run the same command for the other slices on other machines, and combine the results with nines merge."`
+	Slice results.Slice `placeholder:"I/N" group:"Many machines:" help:"Do only slice I of N, such as 2/6. Run the same command for the other slices on other machines, and combine the results with nines merge."`
 }
 
 // PartialViewFlag belongs to every command in which a threshold can pass.

@@ -13,7 +13,6 @@ import (
 	"nines/bench/watch"
 	"nines/cmd/internal/exit"
 	"nines/internal/base/humanize"
-	"nines/internal/base/printable"
 )
 
 // A Display shows the progress of a run. On a terminal it draws a bar for each running trial, below a
@@ -69,7 +68,7 @@ func (d *Display) textWidth() int { return d.width - d.barWidth() - 3 }
 // Line prints a line above any progress bars, wrapped to the width.
 func (d *Display) Line(format string, args ...any) {
 	const indent = "\n  "
-	head, details, indented := strings.Cut(printable.Escape(fmt.Sprintf(format, args...)), indent)
+	head, details, indented := strings.Cut(humanize.Printable(fmt.Sprintf(format, args...)), indent)
 	lines := humanize.Wrap(head, d.width-2)
 	if indented { // indented details, such as a command's output, are not wrapped
 		lines = append(lines, details)

@@ -3,7 +3,7 @@ package console
 import (
 	"io"
 
-	"nines/internal/base/printable"
+	"nines/internal/base/humanize"
 )
 
 // Escaped returns the terminal with the control characters of all output escaped, because any message may
@@ -15,7 +15,7 @@ func (t Terminal) Escaped() Terminal {
 type escaper struct{ to io.Writer }
 
 func (e escaper) Write(b []byte) (int, error) {
-	if _, err := io.WriteString(e.to, printable.Escape(string(b))); err != nil {
+	if _, err := io.WriteString(e.to, humanize.Printable(string(b))); err != nil {
 		return 0, err
 	}
 	return len(b), nil

@@ -9,7 +9,6 @@ import (
 	"github.com/vbauerster/mpb/v8/decor"
 
 	"nines/internal/base/humanize"
-	"nines/internal/base/printable"
 )
 
 // Overall is the progress of a command that has several stages, such as runs. On a terminal it is a bar below those of
@@ -44,7 +43,7 @@ func (d *Display) BeginOverall(total time.Duration) {
 		left := describeLeft(o.Left())
 		o.mu.Lock()
 		defer o.mu.Unlock()
-		return ellipsis(printable.Escape(o.title), d.textWidth()-len(left)) + left
+		return ellipsis(humanize.Printable(o.title), d.textWidth()-len(left)) + left
 	}
 	const belowTrials = 1 << 30
 	// Add fails only if the display is closed, and progress is then printed as lines.

@@ -16,9 +16,8 @@ import (
 	"nines/bench/watch"
 	"nines/chaos"
 	"nines/internal/base/humanize"
-	"nines/internal/base/printable"
-	"nines/internal/measurement/checkname"
 	"nines/internal/run/setup"
+	"nines/results"
 )
 
 // A TrialProgress shows the progress of one trial on a [Display]. The caller closes it.
@@ -65,7 +64,7 @@ func (d *Display) Begin(at Position, p setup.Trial) *TrialProgress {
 		return ellipsis(g.Title, d.textWidth()-shortestStatus-len(left)) + left
 	}
 	status := func(s decor.Statistics) string {
-		return ellipsis(printable.Escape(g.get()), d.textWidth()-utf8.RuneCountInString(head(s)))
+		return ellipsis(humanize.Printable(g.get()), d.textWidth()-utf8.RuneCountInString(head(s)))
 	}
 	g.bar = d.bars.AddBar(int64(g.total), mpb.BarRemoveOnComplete(),
 		mpb.PrependDecorators(decor.Any(head)),
@@ -234,7 +233,7 @@ func failedChecks(s *analysis.Summary) string {
 	if len(failed) == 0 || s.Facts.Regression != nil {
 		return ""
 	}
-	return "; NOT VALID: " + checkname.Flaws(failed)
+	return "; NOT VALID: " + results.CheckFlaws(failed)
 }
 
 // A Position is the place of a trial in its run.

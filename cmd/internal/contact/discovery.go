@@ -16,7 +16,6 @@ import (
 	"nines/bench"
 	"nines/internal/base/humanize"
 	"nines/internal/base/sleep"
-	"nines/internal/existing/clientfuncs"
 	"nines/results"
 )
 
@@ -82,7 +81,7 @@ func (c *Client) Discover(ctx context.Context) (*Client, error) {
 
 // allEndpoints returns the endpoints of all members, which are reached in the same way as the given ones, or "".
 func allEndpoints(ctx context.Context, client any, given string) string {
-	find := clientfuncs.Of(client).Members
+	find := server.FuncsOf(client).Members
 	seeds, err := endpoints.Parse(given)
 	if find == nil || err != nil {
 		return ""

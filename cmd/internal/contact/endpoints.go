@@ -8,14 +8,13 @@ import (
 
 	"nines/adapters/host/endpoints"
 	"nines/adapters/server"
-	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/refusal"
 )
 
 // Endpoints returns how the client of a system reaches each node of a site. get looks up the credentials,
 // which the client has validated.
 func Endpoints(system string, client server.Server, site *endpoints.Site, get func(string) string) (all []refusal.Endpoint) {
-	describe := clientfuncs.Of(client).Describe
+	describe := server.FuncsOf(client).Describe
 	for _, at := range site.Places() {
 		e := refusal.Endpoint{Node: at.Name, Protocol: refusal.Lookup(system)}
 		if p := e.Protocol; p != nil {

@@ -12,7 +12,7 @@ import (
 	"nines/adapters"
 	"nines/adapters/server/route"
 	"nines/internal/base/command"
-	"nines/internal/base/shellword"
+	"nines/internal/base/humanize"
 )
 
 // versionTimeout limits how long a server may take to print its version. That of RabbitMQ starts two
@@ -68,7 +68,7 @@ func server(ctx context.Context, s *adapters.System) Check {
 		return c
 	case p.Check(version) != nil:
 		c.Detail = fmt.Sprintf("%s (%s) is older than %s", version, path, p.Oldest)
-		c.Fix = shellword.Join("nines", "run", "servers", "--systems", s.Name, "--set", "systems[0].version="+p.Usual)
+		c.Fix = humanize.ShellWords("nines", "run", "servers", "--systems", s.Name, "--set", "systems[0].version="+p.Usual)
 		return c
 	}
 	if s.Lacks != nil {

@@ -21,10 +21,7 @@ import (
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/redact"
-	"nines/internal/base/shellword"
-	"nines/internal/base/slicing"
 	"nines/internal/explore"
 	"nines/internal/run/assembly"
 	"nines/results"
@@ -40,7 +37,7 @@ type Request struct {
 	Resume string
 	More   time.Duration
 
-	Slice   slicing.Slice
+	Slice   results.Slice
 	Command []string // the command line of the whole search, which a slice records
 
 	Out                 string
@@ -235,7 +232,7 @@ func (s *session) searchAll(ctx context.Context) (failed error) {
 		s.show.Overall.Stage(s.spaces[i].Label, s.timeLeft(&s.record.Searches[i]))
 		err := s.search(ctx, s.spaces[i], &s.record.Searches[i])
 		err = cmp.Or(err, s.record.write(s.dir))
-		if errors.Is(err, explore.ErrNotRunning) || errors.Is(err, recordvalues.Stuck) {
+		if errors.Is(err, explore.ErrNotRunning) || errors.Is(err, results.Stuck) {
 			failed = cmp.Or(failed, exit.BadInput(fmt.Errorf("%s: %w", s.spaces[i].Label, err)))
 		} else if err != nil {
 			return errors.Join(err, s.record.write(s.dir))
@@ -370,7 +367,7 @@ func writeReport(run *results.Run, f *explore.Finding) error {
 func (s *session) conclusion(ctx context.Context, failed error) error {
 	switch {
 	case ctx.Err() != nil:
-		return fmt.Errorf("%w; to continue, run: %s explore --resume %s", exit.ErrInterrupted, s.Outside.Binary(), shellword.Quote(s.dir))
+		return fmt.Errorf("%w; to continue, run: %s explore --resume %s", exit.ErrInterrupted, s.Outside.Binary(), humanize.ShellWord(s.dir))
 	case failed != nil:
 		return failed
 	case s.record.hasViolations():

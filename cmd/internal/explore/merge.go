@@ -15,9 +15,8 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/sliceset"
 	"nines/internal/base/humanize"
-	"nines/internal/base/slicing"
 	"nines/internal/explore"
-	"nines/internal/measurement/slicerecord"
+	"nines/results"
 )
 
 // Merge merges the slices of a search into the directory of an ordinary one, and reports it.
@@ -39,7 +38,7 @@ func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 			return exit.BadInput(fmt.Errorf("%s: %w", in.Dir, err))
 		}
 	}
-	var present []slicerecord.Record
+	var present []results.SliceRecord
 	var inputs []sliceset.Input // the attempt that counts comes before the others at its slice
 	for _, slice := range r.Present() {
 		in, err := r.Choose(slice, "its trials", func(in sliceset.Input) (attempt.Outcome, error) { return records[in.Dir].progress(), nil })
@@ -59,7 +58,7 @@ func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	}
 	s.record = &record{
 		Schema: first.Schema, Versions: first.Versions, Scenario: first.Scenario, Settings: first.firstSettings(),
-		Command: r.Command(slicing.Slice{}), Slices: slicerecord.All(r.Count, present),
+		Command: r.Command(results.Slice{}), Slices: results.AllSlices(r.Count, present),
 	}
 	if err := s.makeSpaces(); err != nil {
 		return err
@@ -146,7 +145,7 @@ func (s *session) printSlices(w io.Writer) {
 	switch r := s.record; {
 	case r.isMerged():
 		fmt.Fprintln(w)
-		printWrapped(w, "", "Merged from "+slicerecord.Describe(r.Slices)+". The time is that of the longest slice.")
+		printWrapped(w, "", "Merged from "+results.DescribeSlices(r.Slices)+". The time is that of the longest slice.")
 		for _, state := range r.Searches {
 			if len(state.OtherTimeScales) > 0 {
 				printWrapped(w, "", describeTimeScales(state.System, append([]time.Duration{state.TimeScale}, state.OtherTimeScales...)))

@@ -12,9 +12,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/slicing"
 	"nines/internal/explore"
-	"nines/internal/measurement/slicerecord"
 	"nines/results"
 )
 
@@ -47,9 +45,9 @@ type record struct {
 	Searches []explore.State `json:"searches"` // one for each system
 
 	// Only slices and merged searches have the other fields.
-	Slice   slicing.Slice        `json:"slice,omitzero"`
-	Command []string             `json:"command,omitempty"`
-	Slices  []slicerecord.Record `json:"slices,omitempty"` // a slice has only its own
+	Slice   results.Slice         `json:"slice,omitzero"`
+	Command []string              `json:"command,omitempty"`
+	Slices  []results.SliceRecord `json:"slices,omitempty"` // a slice has only its own
 	// Started and Workdir say when and in which working directory a slice was started.
 	Started time.Time `json:"started,omitzero"`
 	Workdir string    `json:"workdir,omitempty"`
@@ -64,7 +62,7 @@ func newRecord(request Request) (*record, error) {
 	text, err := s.YAML()
 	r := &record{Schema: results.Schema, Versions: results.BuildVersions(), Scenario: string(text), Settings: request.Settings}
 	if slice := request.Slice; !slice.IsZero() {
-		r.Slice, r.Command, r.Slices = slice, slice.Command(request.Command), []slicerecord.Record{{Slice: slice}}
+		r.Slice, r.Command, r.Slices = slice, slice.Command(request.Command), []results.SliceRecord{{Slice: slice}}
 		r.Started = time.Now()
 		r.Workdir, _ = os.Getwd() // without one, paths are compared as they are
 	}
@@ -75,7 +73,7 @@ func newRecord(request Request) (*record, error) {
 }
 
 // create makes the directory of a new search. An empty name selects one below results.
-func create(dir string, slice slicing.Slice) (string, error) {
+func create(dir string, slice results.Slice) (string, error) {
 	if dir == "" {
 		dir = resultdir.DefaultName("explore", slice)
 	}

@@ -16,9 +16,9 @@ import (
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/base/recordvalues"
 	"nines/internal/explore"
 	"nines/internal/run/assembly"
+	"nines/results"
 )
 
 type closingRunner interface {
@@ -79,7 +79,7 @@ func (p *workers) Run(ctx context.Context, j explore.Job) (o explore.Outcome, er
 		return o, err
 	}
 	if crash.NeedsRealTime() && !p.completed.Load() {
-		return o, recordvalues.Stuck.Mark(crash)
+		return o, results.Stuck.Mark(crash)
 	}
 	s, err := parse(j.Scenario, p.outside)
 	if err != nil {

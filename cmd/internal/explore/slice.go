@@ -15,9 +15,7 @@ import (
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/sliceset"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/slicing"
 	"nines/internal/explore"
-	"nines/internal/measurement/slicerecord"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -41,7 +39,7 @@ func (r *record) gaps() []string {
 	if !r.isMerged() || r.Continued {
 		return nil
 	}
-	return slicerecord.Gaps(r.Slices)
+	return results.SliceGaps(r.Slices)
 }
 
 // firstSettings returns the settings with which the search was started.
@@ -157,7 +155,7 @@ func (s *session) endSlices() error {
 }
 
 // describeShare says which of the trials a slice runs.
-func describeShare(slice slicing.Slice, trials uint64) string {
+func describeShare(slice results.Slice, trials uint64) string {
 	if slice.IsZero() {
 		return ""
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"nines/internal/base/humanize"
-	"nines/internal/base/shellword"
 	"nines/internal/explore"
 	"nines/results"
 )
@@ -95,9 +94,9 @@ func (s *session) printFinding(w io.Writer, space *explore.Space, f *explore.Fin
 	printWrapped(w, indent, f.History())
 	dir := filepath.Join(s.dirOf(space), f.Dir)
 	printFaults(w, indent+"  ", f.Plan.Faults, injectedIn(filepath.Join(dir, explore.RunDir)))
-	fmt.Fprintf(w, "%sReproduce: %s run %s\n", indent, s.Outside.Binary(), shellword.Quote(filepath.Join(dir, explore.ScenarioFile)))
+	fmt.Fprintf(w, "%sReproduce: %s run %s\n", indent, s.Outside.Binary(), humanize.ShellWord(filepath.Join(dir, explore.ScenarioFile)))
 	if f.Confirmed && !f.Shrunk {
-		fmt.Fprintf(w, "%sShrink further: %s explore --resume %s --shrink 30m\n", indent, s.Outside.Binary(), shellword.Quote(s.dir))
+		fmt.Fprintf(w, "%sShrink further: %s explore --resume %s --shrink 30m\n", indent, s.Outside.Binary(), humanize.ShellWord(s.dir))
 	}
 	fmt.Fprintf(w, "%sReport: %s\n", indent, filepath.Join(dir, explore.RunDir, results.ReportFile))
 }

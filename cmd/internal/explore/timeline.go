@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
 	"nines/internal/explore"
 	"nines/results"
@@ -22,8 +22,8 @@ func printFaults(w io.Writer, indent string, planned []explore.Fault, injected [
 			continue
 		}
 		v := &injected[at]
-		fmt.Fprintf(w, "%s- %s:\n", indent, faultstages.Name(v.Fault))
-		for i, stage := range faultstages.Of(v.Fault) {
+		fmt.Fprintf(w, "%s- %s:\n", indent, faultexpr.ShortName(v.Fault))
+		for i, stage := range faultexpr.Stages(v.Fault) {
 			when, what := "not run", stage.String()
 			if i < len(v.Stages) {
 				when, what = v.Stages[i].When(), v.Stages[i].Describe(stage)

@@ -12,9 +12,8 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/shellword"
+	"nines/internal/base/humanize"
 	"nines/internal/base/text"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 	"nines/results/history"
 )
@@ -41,7 +40,7 @@ func (c *Request) Run(t console.Terminal) error {
 	if err != nil {
 		return exit.BadInput(err)
 	}
-	if trialkind.Of(&in.Facts).OnExistingCluster() {
+	if results.KindOf(&in.Facts).OnExistingCluster() {
 		if in.Facts.Unfinished, err = analysis.UnfinishedRequests(dir); err != nil {
 			return exit.BadInput(err)
 		}
@@ -71,10 +70,10 @@ func (c *Request) Run(t console.Terminal) error {
 	if c.Format == history.EDN && len(in.Facts.Unfinished) > 0 {
 		fmt.Fprintln(t.Err, "left out: how the requests count that nines skipped or canceled; use --format csv for the error rate")
 	}
-	if trialkind.Of(&in.Facts).IsWatch() {
-		fmt.Fprintf(t.Err, "left out: the watch's rule for outages; for its downtime, run nines analyze %s\n", shellword.Join(dir))
+	if results.KindOf(&in.Facts).IsWatch() {
+		fmt.Fprintf(t.Err, "left out: the watch's rule for outages; for its downtime, run nines analyze %s\n", humanize.ShellWords(dir))
 	}
-	fmt.Fprintf(t.Err, "to analyse it: nines analyze %s\n", shellword.Join(c.analyzeArgs(dir, &in)...))
+	fmt.Fprintf(t.Err, "to analyse it: nines analyze %s\n", humanize.ShellWords(c.analyzeArgs(dir, &in)...))
 	if c.Format == history.EDN && h.Keyed() {
 		fmt.Fprintf(t.Err, "for jepsen.independent, which leaves vectors unchecked, make tuples of them first:\n%s\n", history.ToTuples)
 	}

@@ -14,7 +14,7 @@ import (
 
 	"nines/analysis/plot"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/printable"
+	"nines/internal/base/humanize"
 	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
@@ -61,7 +61,7 @@ func (f Flags) Draw(w io.Writer, quiet bool, charts func() ([]plot.Chart, error)
 	}
 	if !quiet {
 		caption := strings.TrimSpace(c.Title + ". " + c.Caption + " " + c.Basis)
-		fmt.Fprintf(w, "Wrote %s, %.4g pt wide. In the report, its caption is:\n%s\n", f.Figure, width, printable.Escape(caption))
+		fmt.Fprintf(w, "Wrote %s, %.4g pt wide. In the report, its caption is:\n%s\n", f.Figure, width, humanize.Printable(caption))
 	}
 	return nil
 }
@@ -109,7 +109,7 @@ func (f Flags) choose(all []plot.Chart) (plot.Chart, error) {
 		if c.Name == name {
 			return c, nil
 		}
-		fmt.Fprintf(&list, "\n  %s (%s)", c.Name, printable.Escape(c.Title))
+		fmt.Fprintf(&list, "\n  %s (%s)", c.Name, humanize.Printable(c.Title))
 	}
 	return plot.Chart{}, fmt.Errorf("there is no chart %q: select one of these with --chart:%s", name, &list)
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"nines/adapters"
-	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 //go:embed template.yaml
@@ -24,7 +24,7 @@ func File(name string) ([]byte, error) {
 	if text, ok := files()[name]; ok {
 		return text, nil
 	}
-	return nil, bench.UnknownName("system file", name, Names())
+	return nil, suggest.Unknown("system file", name, Names())
 }
 
 // Names returns the names that [File] accepts.

@@ -17,14 +17,13 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/explore"
-	"nines/cmd/internal/k8s/k8sjob"
 	"nines/cmd/internal/overrides"
 	"nines/cmd/internal/run"
 	"nines/cmd/internal/scorecard"
 	"nines/cmd/internal/watch"
 	"nines/internal/base/redact"
-	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
+	"nines/results"
 )
 
 type jobCmd struct {
@@ -52,13 +51,13 @@ func (*jobCmd) Help() string {
 }
 
 func (c *jobCmd) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
-	job := &k8sjob.Job{
+	job := &Job{
 		Name: c.Name, Namespace: c.Namespace, Image: c.Image, Args: c.Command, Overlay: c.Overlay,
 		Secret: c.Secret, SecretKeys: c.SecretKey, SecretFiles: c.SecretFile,
 	}
 	if c.Slices != nil {
-		if job.Slices = *c.Slices; job.Slices < 1 || job.Slices > slicing.MaxCount {
-			return exit.BadInput(fmt.Errorf("--slices %d: want from 1 to %d", job.Slices, slicing.MaxCount))
+		if job.Slices = *c.Slices; job.Slices < 1 || job.Slices > results.MaxSlices {
+			return exit.BadInput(fmt.Errorf("--slices %d: want from 1 to %d", job.Slices, results.MaxSlices))
 		}
 	}
 	if err := cmp.Or(job.Check(), checkCommand(job)); err != nil {
@@ -91,7 +90,7 @@ func (c *jobCmd) Run(ctx context.Context, t console.Terminal, outside assembly.O
 	return err
 }
 
-func checkCommand(job *k8sjob.Job) error {
+func checkCommand(job *Job) error {
 	name := job.Args[0]
 	onlyInSlices := name == "scorecard" || name == "explore"
 	switch {
@@ -107,7 +106,7 @@ func checkCommand(job *k8sjob.Job) error {
 }
 
 // parseCommand parses the Job's command, and rejects flags that cannot work in its pod. It returns nil after printing help.
-func parseCommand(t console.Terminal, job *k8sjob.Job) (*jobCommands, error) {
+func parseCommand(t console.Terminal, job *Job) (*jobCommands, error) {
 	inner := new(jobCommands)
 	help := false
 	parser, err := kong.New(inner, kong.Name("nines"), kong.Writers(t.Err, t.Err), kong.Exit(func(int) { help = true }), cmdline.WithValueTypes())
@@ -133,7 +132,7 @@ func parseCommand(t console.Terminal, job *k8sjob.Job) (*jobCommands, error) {
 			return nil, exit.BadInput(fmt.Errorf("--%s cannot be used in a Job: %s", name, notInJob[name]))
 		}
 	}
-	if err := errors.Join(k8sjob.CheckOutput("--out", inner.Run.Out+inner.Watch.Out), k8sjob.CheckOutput("--junit", inner.Run.JUnit+inner.Watch.JUnit)); err != nil {
+	if err := errors.Join(CheckOutput("--out", inner.Run.Out+inner.Watch.Out), CheckOutput("--junit", inner.Run.JUnit+inner.Watch.JUnit)); err != nil {
 		return nil, exit.BadInput(err)
 	}
 	return inner, nil
@@ -162,7 +161,7 @@ func discard() console.Terminal {
 }
 
 // planRunJob validates the run without contacting anything, and adds what it needs to the job.
-func planRunJob(ctx context.Context, c run.Command, job *k8sjob.Job) error {
+func planRunJob(ctx context.Context, c run.Command, job *Job) error {
 	if c.Namespace != "" && c.Namespace != job.Namespace {
 		return exit.BadInput(fmt.Errorf("the Job's Role is valid only in namespace %s: remove --namespace %s from the command", job.Namespace, c.Namespace))
 	}
@@ -200,24 +199,24 @@ func planRunJob(ctx context.Context, c run.Command, job *k8sjob.Job) error {
 // localFiles returns the files that a valid run of a scenario reads.
 func localFiles(c *run.Command, name string) (files []string) {
 	if file, data, _ := scenario.Open(name); file == name {
-		files = append(k8sjob.Referenced("", data, filepath.Dir(file), "."), file)
+		files = append(Referenced("", data, filepath.Dir(file), "."), file)
 	}
 	return append(files, referencedFiles(c.Systems, c.Set)...)
 }
 
 // referencedFiles returns the files that the values of --systems and --set name.
 func referencedFiles(systems, sets []string) []string {
-	files := k8sjob.Referenced("systems", []byte(overrides.YAMLList(systems)), ".")
+	files := Referenced("systems", []byte(overrides.YAMLList(systems)), ".")
 	for _, text := range sets {
 		set, _ := scenario.ParseSet(text)
-		files = append(files, k8sjob.Referenced(set.Path, []byte(set.Value), ".")...)
+		files = append(files, Referenced(set.Path, []byte(set.Value), ".")...)
 	}
 	return files
 }
 
 // planWatchJob validates the watch without contacting anything, and adds its files to the job.
-func planWatchJob(ctx context.Context, c watch.Command, job *k8sjob.Job) error {
-	inSecret := func(value string) bool { return strings.HasPrefix(value, "@"+k8sjob.SecretDir+"/") }
+func planWatchJob(ctx context.Context, c watch.Command, job *Job) error {
+	inSecret := func(value string) bool { return strings.HasPrefix(value, "@"+SecretDir+"/") }
 	if c.Header = slices.DeleteFunc(c.Header, inSecret); inSecret(c.Data) {
 		c.Data = "unknown"
 	}
@@ -226,7 +225,7 @@ func planWatchJob(ctx context.Context, c watch.Command, job *k8sjob.Job) error {
 			job.Files = append(job.Files, file)
 		}
 	}
-	job.Files = append(job.Files, k8sjob.Referenced("systems", []byte(overrides.YAMLList([]string{c.System})), ".")...)
+	job.Files = append(job.Files, Referenced("systems", []byte(overrides.YAMLList([]string{c.System})), ".")...)
 	c.Endpoints = job.AddEndpoints(c.Endpoints)
 	c.Credentials, c.JUnit, c.ValidateOnly = "", "", true
 	return c.Run(ctx, discard())

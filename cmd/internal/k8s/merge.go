@@ -11,11 +11,10 @@ import (
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/cmd/internal/k8s/k8sjob"
 	"nines/cmd/internal/merge"
 	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/quantity"
-	"nines/internal/kube/api"
+	"nines/internal/kube"
 	"nines/internal/run/assembly"
 )
 
@@ -60,13 +59,13 @@ func (c *mergeCmd) fetch(ctx context.Context, t console.Terminal) (string, error
 	if err != nil || idle < 0 {
 		return "", exit.BadInput(fmt.Errorf("--idle-timeout %q: want a duration such as 30m", c.IdleTimeout))
 	}
-	cluster, err := api.Access{File: c.Kubeconfig, Context: c.Context, Namespace: c.Namespace}.Connect(os.Getenv)
+	cluster, err := kube.Access{File: c.Kubeconfig, Context: c.Context, Namespace: c.Namespace}.Connect(os.Getenv)
 	if err != nil {
 		return "", exit.BadInput(err)
 	}
 	defer cluster.Close()
 	show := console.NewDisplay(t.Err, false)
-	fetcher := k8sjob.Fetcher{Cluster: cluster, Name: c.Name, Parent: c.parent(), IdleTimeout: idle, Print: show.LineOnce, Warn: show.LineOnce}
+	fetcher := Fetcher{Cluster: cluster, Name: c.Name, Parent: c.parent(), IdleTimeout: idle, Print: show.LineOnce, Warn: show.LineOnce}
 	if c.Quiet {
 		fetcher.Print = func(string, ...any) {}
 	}

@@ -7,7 +7,6 @@ import (
 
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/cmd/internal/k8s/k8sjob"
 )
 
 // startCmd is the main container of a Job.
@@ -21,7 +20,7 @@ type startCmd struct {
 type Executor func(ctx context.Context, args []string, t console.Terminal) int
 
 func (c *startCmd) Run(ctx context.Context, t console.Terminal, execute Executor) error {
-	if err := k8sjob.Prepare(ctx, c.Claim); err != nil {
+	if err := Prepare(ctx, c.Claim); err != nil {
 		return exit.BadInput(err)
 	}
 	t.Err = t.Out // a container's log keeps the order of lines only within one stream
@@ -32,13 +31,13 @@ func (c *startCmd) Run(ctx context.Context, t console.Terminal, execute Executor
 }
 
 func (c *startCmd) runSlice(ctx context.Context, t console.Terminal, execute Executor) error {
-	slice, err := k8sjob.OwnSlice(c.Slices)
+	slice, err := OwnSlice(c.Slices)
 	if err != nil {
 		return exit.BadInput(err)
 	}
-	code := execute(ctx, k8sjob.SliceCommand(c.Command, slice), t)
+	code := execute(ctx, SliceCommand(c.Command, slice), t)
 	if ctx.Err() == nil {
-		err = k8sjob.Hold(ctx, t.Out, os.DirFS(k8sjob.ResultsDir), k8sjob.MaxArchiveSize, k8sjob.HeldLink)
+		err = Hold(ctx, t.Out, os.DirFS(ResultsDir), MaxArchiveSize, HeldLink)
 	}
 	switch {
 	case ctx.Err() != nil: // whatever the command found, its results disappear with the pod, so another pod must repeat it
@@ -54,15 +53,15 @@ type archiveCmd struct{}
 
 func (*archiveCmd) Run(ctx context.Context, t console.Terminal) error {
 	<-ctx.Done()
-	return k8sjob.WriteArchive(t.Out, os.DirFS(k8sjob.ResultsDir), k8sjob.MaxArchiveSize)
+	return WriteArchive(t.Out, os.DirFS(ResultsDir), MaxArchiveSize)
 }
 
 type sendCmd struct{}
 
 func (*sendCmd) Run(t console.Terminal) error {
-	return k8sjob.WriteWhole(t.Out, os.DirFS(k8sjob.ResultsDir))
+	return WriteWhole(t.Out, os.DirFS(ResultsDir))
 }
 
 type releaseCmd struct{}
 
-func (*releaseCmd) Run() error { return k8sjob.Release(k8sjob.HeldLink) }
+func (*releaseCmd) Run() error { return Release(HeldLink) }

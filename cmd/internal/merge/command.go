@@ -10,7 +10,6 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/explore"
-	"nines/cmd/internal/mergerun"
 	"nines/cmd/internal/scorecard"
 	"nines/cmd/internal/sliceset"
 	"nines/cmd/internal/thresholdreport"
@@ -104,7 +103,7 @@ func merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	case sliceset.Search:
 		return explore.Merge(ctx, t, r)
 	case sliceset.Run, sliceset.Series:
-		return mergerun.Merge(ctx, t, r)
+		return mergeRuns(ctx, t, r)
 	default:
 		return fmt.Errorf("no command merges directories that have a %s", r.Kind)
 	}

@@ -8,7 +8,6 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/humanize"
-	"nines/internal/base/shellword"
 	"nines/internal/run/assembly"
 )
 
@@ -33,7 +32,7 @@ func (from Source) DroppedSettings(names []string, sets []scenario.Set, effectiv
 		}
 		remedy := "select its entry by a label that is not the name of a system"
 		if selectable {
-			remedy = "select it as " + shellword.Quote(entry.Label)
+			remedy = "select it as " + humanize.ShellWord(entry.Label)
 		} else if from.Builtin { // the values in other files may be secret
 			remedy = "add " + setFlags(entry, dropped, i)
 		}
@@ -67,7 +66,7 @@ func setFlags(entry scenario.System, dropped []string, index int) string {
 	for _, field := range dropped {
 		flags = append(flags, "--set", fmt.Sprintf("systems[%d].%s=%s", index, field, entry.Settings[field]))
 	}
-	return shellword.Join(flags...)
+	return humanize.ShellWords(flags...)
 }
 
 // closestEntry returns the entry for the same system that has the fewest fields which selected lacks, and those fields.

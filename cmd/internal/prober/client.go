@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/canceled"
 	"nines/internal/existing/reconnect"
 )
 
@@ -58,7 +57,7 @@ func (c *client) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	case errors.Is(err, reconnect.ErrBusy):
 		c.prober.pending.remove(sample)
 		sample.Outcome, sample.Sent = bench.Dropped, bench.Never
-	case canceled.Is(ctx, err):
+	case bench.IsCanceled(ctx, err):
 		sample.SetReason(bench.ReasonCanceled)
 	default:
 		reason = reconnect.Reason(ctx, err)

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"nines/bench"
-	"nines/internal/base/canceled"
 )
 
 // reportingResults returns the dialer of a node's probes, whose sessions call Config.OnResult.
@@ -37,7 +36,7 @@ type reportingClient struct {
 // Do implements [bench.Client].
 func (c reportingClient) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	r, err := c.Client.Do(ctx, op)
-	if !canceled.Is(ctx, err) { // such a probe has no result
+	if !bench.IsCanceled(ctx, err) { // such a probe has no result
 		c.report(op.Kind, err)
 	}
 	return r, err

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"nines/analysis/project"
+	"nines/bench"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
 )
 
 // unusedFlags warns of the flags that apply to none of the inputs.
@@ -53,5 +53,5 @@ func involves(fault, role string) bool {
 	if role != "leader" {
 		return faultexpr.HasRole(fault, role)
 	}
-	return faultexpr.HasRole(fault, role, "with-leader", "without-leader") || faultexpr.HasKind(fault, faultkind.TransferLeader)
+	return faultexpr.HasRole(fault, role, "with-leader", "without-leader") || faultexpr.HasKind(fault, bench.KindTransferLeader)
 }

@@ -17,7 +17,6 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
-	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -81,7 +80,7 @@ func Create(dir string, s *scenario.Scenario, m results.Manifest) (run *results.
 }
 
 // DefaultName returns an unused path below results, for a command that was given no directory.
-func DefaultName(name string, slice slicing.Slice) string {
+func DefaultName(name string, slice results.Slice) string {
 	return UnusedName(filepath.Join("results", name+"-"+time.Now().Format("20060102-150405")+slice.Suffix()))
 }
 

@@ -21,8 +21,6 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/internal/base/humanize"
-	"nines/internal/base/shellword"
-	"nines/internal/measurement/machinekind"
 	"nines/results"
 )
 
@@ -144,7 +142,7 @@ func UnequalMachines(all []analysis.Summary) []string {
 	for i := range all {
 		facts[i] = &all[i].Facts
 	}
-	return machinekind.Warnings(facts)
+	return results.MachineWarnings(facts)
 }
 
 func allTables(w io.Writer, run *results.Run, all []analysis.Summary, years []*project.Projection) error {
@@ -203,7 +201,7 @@ func finish(run *results.Run, all []analysis.Summary, over bool, beside report.B
 		}
 	}
 	if err != nil {
-		err = fmt.Errorf("%w (the trials are kept; fix that, then run: nines report %s)", err, shellword.Quote(run.Dir()))
+		err = fmt.Errorf("%w (the trials are kept; fix that, then run: nines report %s)", err, humanize.ShellWord(run.Dir()))
 	}
 	return run, years, err
 }
@@ -229,7 +227,7 @@ func ResumeHint(run *results.Run) string {
 
 // ResumeCommand returns the command that continues a run with the binary of the command that started it.
 func ResumeCommand(started []string, dir string) string {
-	return shellword.Join(ResumeWords(started, dir)...)
+	return humanize.ShellWords(ResumeWords(started, dir)...)
 }
 
 // ResumeWords returns the words of [ResumeCommand].

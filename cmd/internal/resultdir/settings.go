@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis/compare"
 	"nines/bench/scenario"
+	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
-	"nines/internal/base/shellword"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -18,7 +18,7 @@ import (
 // scenario that this version can parse, the comparison uses only what the trials recorded.
 func ReadForComparison(ctx context.Context, dir string) (compare.Run, error) {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
-		return compare.Run{}, fmt.Errorf("%s is a file: want a results directory. To make one from a history or a request log, run: nines analyze %s --out DIR", dir, shellword.Quote(dir))
+		return compare.Run{}, fmt.Errorf("%s is a file: want a results directory. To make one from a history or a request log, run: nines analyze %s --out DIR", dir, humanize.ShellWord(dir))
 	}
 	run, err := Open(ctx, dir)
 	if err != nil {

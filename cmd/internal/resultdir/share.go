@@ -6,14 +6,13 @@ import (
 	"slices"
 
 	"nines/analysis/compare"
-	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
 
 // A Share is the trials of a run that one slice has. The zero value has all.
 type Share struct {
-	Slice  slicing.Slice
+	Slice  results.Slice
 	Trials map[string]bool // by name
 }
 

@@ -5,19 +5,19 @@ import (
 	"strconv"
 
 	"nines/analysis/claims"
-	"nines/cmd/internal/familyclaims"
+	"nines/cmd/internal/claimsfile"
 	"nines/cmd/internal/overrides"
 	"nines/cmd/internal/thresholdreport"
 )
 
 // familyClaims returns the claims of the family that the command runs, or nil. They describe the scenarios as they are
 // defined, so they do not apply if a flag changes more than the seed.
-func (c *Command) familyClaims() (*claims.File, error) {
+func (c *Command) familyClaims() (*claimsfile.File, error) {
 	changesScenario := func(ch overrides.Change) bool { return ch.Path != "seed" }
 	if c.More != nil || c.Set != nil || slices.ContainsFunc(c.Changes(), changesScenario) {
 		return nil, nil
 	}
-	return familyclaims.Of(c.Scenario, thresholdreport.Catalog(c.Outside...))
+	return claimsfile.OfFamily(c.Scenario, thresholdreport.Catalog(c.Outside...))
 }
 
 // claimsReport returns the claims that the command tests, without verdicts, or nil.

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"nines/analysis/claims"
 	"nines/bench/scenario"
+	"nines/cmd/internal/claimsfile"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
@@ -61,7 +61,7 @@ type Command struct {
 	// discover is [wholeCluster], or nil if nothing may be contacted.
 	discover func(overrides.Source, []scenario.Set) []scenario.Set
 	// tested holds the claims that the run ends with, or is nil.
-	tested *claims.File
+	tested *claimsfile.File
 }
 
 // Help returns the details for nines run --help.

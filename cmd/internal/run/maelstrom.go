@@ -12,8 +12,8 @@ import (
 
 	"nines/cmd/internal/overrides"
 	"nines/internal/base/command"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/redact"
+	"nines/results"
 )
 
 // maelstromFile is the system file that --maelstrom stands for.
@@ -52,7 +52,7 @@ func (c *Command) maelstromChanges() (all []overrides.Change) {
 		taken = append(taken, name)
 		// The system file exists only in the scenario, so messages name the command instead of a path.
 		definition := fmt.Sprintf(maelstromFile, strconv.Quote(name), overrides.YAMLList(maelstromCommand(words)))
-		systems = append(systems, fmt.Sprintf("{system: %q, definition: %q}", recordvalues.MaelstromSystem(redact.Text(strings.Join(strings.Fields(text), " "))), definition))
+		systems = append(systems, fmt.Sprintf("{system: %q, definition: %q}", results.MaelstromSystem(redact.Text(strings.Join(strings.Fields(text), " "))), definition))
 		all = append(all, overrides.Change{Flag: "--maelstrom", Path: "systems", Value: "[" + strings.Join(systems, ", ") + "]", Typed: c.Secrets.Hide(text)})
 	}
 	return all

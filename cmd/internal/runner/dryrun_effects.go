@@ -13,8 +13,8 @@ import (
 	"nines/chaos"
 	"nines/cmd/internal/trialproc"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
 	"nines/internal/run/assembly"
+	"nines/results"
 )
 
 // EffectsOf lists what a trial starts or touches, one sentence each. It reads only local files.
@@ -120,7 +120,7 @@ func binaryEffect(p assembly.Trial, sys *adapters.System, set map[string]string)
 // fileEffect says what a trial of a system file runs.
 func fileEffect(p assembly.Trial, sys *adapters.System, set map[string]string) (string, error) {
 	binary, err := sys.FindCommands(set, p.Scenario.Nodes, assembly.HostFor(p).Listed)
-	command, isNode := recordvalues.MaelstromCommand(p.System.Name)
+	command, isNode := results.MaelstromCommand(p.System.Name)
 	switch {
 	case err != nil:
 		return "", err

@@ -9,12 +9,12 @@ import (
 
 	"nines/cmd/internal/console"
 	"nines/internal/base/humanize"
-	"nines/internal/base/slicing"
+	"nines/results"
 )
 
 // A drySplit says how long the slices of a run would take. Its zero value says nothing.
 type drySplit struct {
-	Slice    slicing.Slice `json:"slice,omitzero"`
+	Slice    results.Slice `json:"slice,omitzero"`
 	Slices   []drySlice    `json:"slices,omitempty"`   // with --slice
 	Machines []dryMachines `json:"machines,omitempty"` // without it, for a long run
 	whole    time.Duration
@@ -23,7 +23,7 @@ type drySplit struct {
 }
 
 type drySlice struct {
-	Slice    slicing.Slice `json:"slice"`
+	Slice    results.Slice `json:"slice"`
 	Trials   int           `json:"trials"`
 	Searches int           `json:"saturation_searches,omitempty"` // each chooses further trials as it goes
 	Estimate time.Duration `json:"estimate_ns"`
@@ -39,7 +39,7 @@ const longRun = 10 * time.Minute
 
 // A Division is work that slices can divide, for the estimates of a dry run.
 type Division struct {
-	Slice    slicing.Slice // of --slice
+	Slice    results.Slice // of --slice
 	Groups   int           // the most slices that have any work
 	WhyEmpty string        // a sentence about any further slices
 	// Among returns the runs of each of count slices.
@@ -53,7 +53,7 @@ func (f Options) Describing(v Division) Options {
 }
 
 // newDrySplit takes the whole plans, and the slice of --slice.
-func newDrySplit(plans []Plan, slice slicing.Slice, jobs Jobs) drySplit {
+func newDrySplit(plans []Plan, slice results.Slice, jobs Jobs) drySplit {
 	unsliceable := func(p Plan) bool { return CheckSliceable(p.Scenario) != nil }
 	if slices.ContainsFunc(plans, unsliceable) {
 		return drySplit{}
@@ -61,7 +61,7 @@ func newDrySplit(plans []Plan, slice slicing.Slice, jobs Jobs) drySplit {
 	groups, weights := groupsOf(plans)
 	among := func(count int) [][]Pending {
 		runs := make([][]Pending, count) // by slice and plan
-		for i, index := range slicing.Assign(weights, count) {
+		for i, index := range results.AssignSlices(weights, count) {
 			if runs[index-1] == nil {
 				runs[index-1] = slices.Repeat([]Pending{{Jobs: jobs}}, len(plans))
 			}
@@ -95,7 +95,7 @@ func (v Division) estimate() drySplit {
 func (v Division) estimateSlices(count int) []drySlice {
 	all := make([]drySlice, count)
 	for i, runs := range v.Among(count) {
-		all[i] = drySlice{Slice: slicing.Slice{Index: i + 1, Count: count}, Estimate: Duration(runs...)}
+		all[i] = drySlice{Slice: results.Slice{Index: i + 1, Count: count}, Estimate: Duration(runs...)}
 		for _, r := range runs {
 			if r.Search != nil {
 				all[i].Searches++

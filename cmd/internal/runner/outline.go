@@ -11,7 +11,7 @@ import (
 	"nines/analysis"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/faultstages"
+	"nines/internal/base/faultexpr"
 	"nines/internal/base/humanize"
 	"nines/internal/run/assembly"
 	"nines/internal/run/setup"
@@ -56,8 +56,8 @@ func outline(s *scenario.Scenario, jobs Jobs) []string {
 			faults[i] = "each" + timing // the matrix replaces the step's own fault
 			continue
 		}
-		faults[i] = faultstages.Name(text) + timing
-		for n, stage := range faultstages.OfLong(text) {
+		faults[i] = faultexpr.ShortName(text) + timing
+		for n, stage := range faultexpr.LongStages(text) {
 			stages = append(stages, fmt.Sprintf("stage %d: %v", n+1, stage))
 		}
 	}

@@ -7,7 +7,6 @@ import (
 
 	"nines/analysis"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/measurement/trialpart"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -20,8 +19,8 @@ func sortSummaries(all []analysis.Summary, list []assembly.Trial) {
 	}
 	slices.SortStableFunc(all, func(a, b analysis.Summary) int {
 		return cmp.Or(
-			cmp.Compare(at[trialpart.Trial(&a.Facts)], at[trialpart.Trial(&b.Facts)]),
-			cmp.Compare(trialpart.Number(&a.Facts), trialpart.Number(&b.Facts)))
+			cmp.Compare(at[results.TrialOfPart(&a.Facts)], at[results.TrialOfPart(&b.Facts)]),
+			cmp.Compare(results.PartNumber(&a.Facts), results.PartNumber(&b.Facts)))
 	})
 }
 

@@ -14,7 +14,6 @@ import (
 	"nines/cmd/internal/kubetarget"
 	"nines/internal/base/buildid"
 	"nines/internal/base/environ"
-	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -41,7 +40,7 @@ type Pending struct {
 	Search   *results.Search // set for a saturation search, in which each element of trials is a template for many trials
 	Warnings []string        // see [Plan.Warnings]
 	Jobs     Jobs            // for the estimate of its duration
-	slice    slicing.Slice
+	slice    results.Slice
 }
 
 // PendingOf lists all trials of new runs.
@@ -60,7 +59,7 @@ type Options struct {
 	DryRun     bool
 	Yes        bool // do not ask before injecting faults into existing pods
 	Output     console.Mode
-	Slice      slicing.Slice // makes [Run] do one slice of its plans, by [Split]
+	Slice      results.Slice // makes [Run] do one slice of its plans, by [Split]
 
 	// AcceptDataLoss allows faults that destroy the data of existing pods. It is no field of the scenario, so that
 	// neither a file nor an earlier run can give that consent.

@@ -6,8 +6,8 @@ import (
 	"nines/analysis"
 	"nines/cmd/internal/attempt"
 	"nines/cmd/internal/exit"
-	"nines/internal/measurement/checkname"
 	"nines/internal/run/assembly"
+	"nines/results"
 )
 
 // restartReasons returns the validity checks for which a trial is to be run again, or nil. Only a
@@ -42,7 +42,7 @@ func (h *LockedRun) runWithRestart(ctx context.Context, j *job) (analysis.Summar
 	if err != nil || checks == nil || ctx.Err() != nil || !h.mayRepeat(j, sum) {
 		return sum, err
 	}
-	j.stage.Display.Line("%s: invalid before its first fault (%s); restarting it once", j.stage.Title, checkname.Flaws(checks))
+	j.stage.Display.Line("%s: invalid before its first fault (%s); restarting it once", j.stage.Title, results.CheckFlaws(checks))
 	if err := h.Run.Restart(j.Name, checks); err != nil {
 		return analysis.Summary{}, err
 	}

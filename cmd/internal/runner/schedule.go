@@ -14,9 +14,9 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/checkname"
 	"nines/internal/run/assembly"
 	"nines/internal/run/usage"
+	"nines/results"
 )
 
 // A scheduler runs the trials of one run, and collects their summaries.
@@ -177,7 +177,7 @@ func (c *scheduler) requeue(j *job, checks []string) error {
 	if j.summary.Facts.Restarted != nil {
 		again.shared, at, how = false, len(c.queue.todo), "alone at the end"
 	}
-	c.show.Line("%s: invalid on a shared machine (%s); it will run %s", j.stage.Title, checkname.Flaws(checks), how)
+	c.show.Line("%s: invalid on a shared machine (%s); it will run %s", j.stage.Title, results.CheckFlaws(checks), how)
 	c.queue.todo = slices.Insert(c.queue.todo, at, again)
 	return c.Run.Restart(j.Name, checks)
 }

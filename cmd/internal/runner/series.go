@@ -23,7 +23,6 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/thresholdreport"
 	"nines/internal/base/humanize"
-	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -39,7 +38,7 @@ type Series struct {
 	Parts   []report.Part // the runs that have at least one trial
 	Undo    func() bool   // removes the directory if it holds no trial, and reports whether it did
 
-	slice   slicing.Slice
+	slice   results.Slice
 	status  error    // the worst exit status of the runs
 	lacks   []lack   // the runs that are incomplete
 	partial []string // those of them that have gaps
@@ -83,7 +82,7 @@ type Plan struct {
 // NewSeries creates the directories of all runs up front, so that each can be resumed from its own
 // manifest.
 func NewSeries(dir, name string, command []string, plans []Plan, target *kubetarget.Target) (*Series, error) {
-	var slice slicing.Slice
+	var slice results.Slice
 	if len(plans) > 0 {
 		slice = plans[0].Share.Slice
 	}

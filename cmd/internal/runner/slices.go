@@ -12,7 +12,6 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -55,7 +54,7 @@ func groupsOf(plans []Plan) (groups []trialGroup, weights []time.Duration) {
 
 // Split returns copies of the plans, each with the share of its trials that a slice runs. The slices are balanced over
 // all plans together, so a share may be empty.
-func Split(plans []Plan, slice slicing.Slice) []Plan {
+func Split(plans []Plan, slice results.Slice) []Plan {
 	if slice.IsZero() {
 		return plans
 	}
@@ -65,7 +64,7 @@ func Split(plans []Plan, slice slicing.Slice) []Plan {
 		plans[i].Command = slice.Command(plans[i].Command)
 	}
 	groups, weights := groupsOf(plans)
-	for i, index := range slicing.Assign(weights, slice.Count) {
+	for i, index := range results.AssignSlices(weights, slice.Count) {
 		for _, p := range groups[i].trials {
 			if slice.Has(index) {
 				plans[groups[i].plan].Share.Trials[p.Name] = true
@@ -101,7 +100,7 @@ func sharedTarget(p assembly.Trial) string {
 }
 
 // describeSlice follows the outline of a run, which is that of all slices together.
-func describeSlice(slice slicing.Slice, trials []assembly.Trial, jobs Jobs) string {
+func describeSlice(slice results.Slice, trials []assembly.Trial, jobs Jobs) string {
 	if len(trials) == 0 {
 		return fmt.Sprintf("slice %s: none of these trials", slice)
 	}
@@ -150,7 +149,7 @@ func (c *Request) divide() error {
 
 // FinishedSliceError refuses to repeat a slice in the directory in which it has finished. Its old results must not
 // pass for new ones, because the system under test may have changed since.
-func FinishedSliceError(dir string, slice slicing.Slice) error {
+func FinishedSliceError(dir string, slice results.Slice) error {
 	return exit.BadInput(fmt.Errorf("slice %s has already finished in %s: give that directory to nines merge, or choose a new one to measure again", slice, dir))
 }
 
@@ -188,7 +187,7 @@ func hasBegunGroup(run *results.Run, s *scenario.Scenario) bool {
 }
 
 // ReportEmptySlice prints the results of a slice that has no trial. lists names the arrays of its JSON.
-func ReportEmptySlice(w io.Writer, o console.Mode, dir string, slice slicing.Slice, lists ...string) error {
+func ReportEmptySlice(w io.Writer, o console.Mode, dir string, slice results.Slice, lists ...string) error {
 	text := fmt.Sprintf("Slice %s has no trials. %s Give its directory to nines merge like the others: %s", slice, whyEmpty, dir)
 	switch {
 	case o.JSON:

@@ -8,7 +8,6 @@ import (
 
 	"nines/bench/scenario"
 	"nines/cmd/internal/clitest"
-	"nines/internal/base/slicing"
 	"nines/internal/run/assembly"
 	"nines/results"
 )
@@ -16,7 +15,7 @@ import (
 // trialsOfSlices returns the trials of each slice, in the order in which they run.
 func trialsOfSlices(s *scenario.Scenario, count int) (all [][]assembly.Trial) {
 	for index := 1; index <= count; index++ {
-		all = append(all, PendingOf(Split([]Plan{{Scenario: s}}, slicing.Slice{Index: index, Count: count})...)[0].Trials)
+		all = append(all, PendingOf(Split([]Plan{{Scenario: s}}, results.Slice{Index: index, Count: count})...)[0].Trials)
 	}
 	return all
 }
@@ -120,7 +119,7 @@ func BenchmarkSixSlicesOfTheFailoverTable(b *testing.B) {
 func TestSlicesOfASeriesAreBalancedTogether(t *testing.T) {
 	s := clitest.Scenario(t, "systems: [raft, paxos]")
 	for index := 1; index <= 2; index++ {
-		runs := PendingOf(Split([]Plan{{Scenario: s}, {Scenario: s}}, slicing.Slice{Index: index, Count: 2})...)
+		runs := PendingOf(Split([]Plan{{Scenario: s}, {Scenario: s}}, results.Slice{Index: index, Count: 2})...)
 		if n := len(runs[0].Trials) + len(runs[1].Trials); n != 2 {
 			t.Errorf("slice %d has %d trials", index, n)
 		}
@@ -129,7 +128,7 @@ func TestSlicesOfASeriesAreBalancedTogether(t *testing.T) {
 
 func TestSliceMovesToAnotherMachineOnlyBetweenGroups(t *testing.T) {
 	s := clitest.Scenario(t, "systems: [raft, paxos]\nrepeat: 4")
-	plan := Split([]Plan{{Scenario: s}}, slicing.Slice{Index: 1, Count: 2})[0]
+	plan := Split([]Plan{{Scenario: s}}, results.Slice{Index: 1, Count: 2})[0]
 	trials := PendingOf(plan)[0].Trials
 	other := results.Machine{CPU: "Z80", Cores: 1}
 	for complete, mayMove := range []bool{true, false, true, false} {
@@ -160,7 +159,7 @@ func TestSliceOfASeriesRecordsTheCommandOfTheSeries(t *testing.T) {
 		Command: []string{"nines", "run", "a", "b"},
 		Plans:   []Plan{{Scenario: s, Command: []string{"nines", "run", "a"}}, {Scenario: s, Command: []string{"nines", "run", "b"}}},
 
-		Slice: slicing.Slice{Index: 2, Count: 3}}
+		Slice: results.Slice{Index: 2, Count: 3}}
 	if err := c.divide(); err != nil {
 		t.Fatal(err)
 	}

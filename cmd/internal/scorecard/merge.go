@@ -15,9 +15,8 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/sliceset"
-	"nines/internal/base/slicing"
 	"nines/internal/comparison/scorecard"
-	"nines/internal/measurement/slicerecord"
+	"nines/results"
 )
 
 // Merge merges the slices of a scorecard into the directory of an ordinary one, and reports it.
@@ -46,7 +45,7 @@ func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	}
 	r.Advise(t.Err, merged.Slices)
 	err = Report(ctx, t, r.Output, out.Dir)
-	if errors.Is(err, errNoStep) && slicerecord.Gaps(merged.Slices) != nil {
+	if errors.Is(err, errNoStep) && results.SliceGaps(merged.Slices) != nil {
 		fmt.Fprintln(t.Err, "warning:", err)
 		return exit.Status(exit.Invalid)
 	}
@@ -139,7 +138,7 @@ func outcomeOf(ctx context.Context, dir string, c *scorecard.Card, steps []stepI
 func mergeCards(set *sliceset.Set, cards map[string]*scorecard.Card, sources map[stepID]sliceset.Input) *scorecard.Card {
 	merged := *cards[set.Inputs[0].Dir]
 	merged.Rows = slices.Clone(merged.Rows)
-	merged.Slice, merged.Command = slicing.Slice{}, set.Command(slicing.Slice{})
+	merged.Slice, merged.Command = results.Slice{}, set.Command(results.Slice{})
 	used := make(map[string]bool) // by directory
 	for step, in := range sources {
 		used[in.Dir] = true
@@ -148,9 +147,9 @@ func mergeCards(set *sliceset.Set, cards map[string]*scorecard.Card, sources map
 			merged.Rows[step.plan].Stuck, merged.Rows[step.plan].Planned = row.Stuck, row.Planned
 		}
 	}
-	var present []slicerecord.Record
+	var present []results.SliceRecord
 	for _, slice := range set.Present() {
-		record, all := slicerecord.Record{Slice: slice}, set.Attempts(slice)
+		record, all := results.SliceRecord{Slice: slice}, set.Attempts(slice)
 		for i, in := range all {
 			c := cards[in.Dir]
 			if c.Started.Before(merged.Started) {
@@ -163,7 +162,7 @@ func mergeCards(set *sliceset.Set, cards map[string]*scorecard.Card, sources map
 		record.Complete = set.Finished(slice, func(in sliceset.Input) bool { return cards[in.Dir].Slices[0].Complete })
 		present = append(present, record)
 	}
-	merged.Slices = slicerecord.All(set.Count, present)
+	merged.Slices = results.AllSlices(set.Count, present)
 	return &merged
 }
 

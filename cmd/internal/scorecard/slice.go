@@ -17,17 +17,15 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/sliceset"
-	"nines/internal/base/shellword"
-	"nines/internal/base/slicing"
+	"nines/internal/base/humanize"
 	"nines/internal/comparison/scorecard"
-	"nines/internal/measurement/slicerecord"
 	"nines/results"
 )
 
 // runSlice runs the steps of the slice c.Slice. If an earlier attempt at it is in o.Out, it continues that one.
 func runSlice(ctx context.Context, t console.Terminal, o runner.Options, plans []systemPlan, c *scorecard.Card, groups []*group) error {
 	c.Command = c.Slice.Command(c.Command)
-	c.Slices = []slicerecord.Record{{Slice: c.Slice}}
+	c.Slices = []results.SliceRecord{{Slice: c.Slice}}
 	r := newScoreRun(t, o, c)
 	lock, err := r.openSlice(ctx, o.Out)
 	if err != nil {
@@ -127,7 +125,7 @@ func reportSlice(t console.Terminal, o console.Mode, dir string, c *scorecard.Ca
 		b.WriteString("The scorecard has no step for this slice, but nines merge needs its directory.\n")
 	}
 	if !c.Slices[0].Complete {
-		fmt.Fprintf(&b, "It did not finish. To continue, run: %s\n", shellword.Join(append(slices.Clone(c.Command), "--out", dir)...))
+		fmt.Fprintf(&b, "It did not finish. To continue, run: %s\n", humanize.ShellWords(append(slices.Clone(c.Command), "--out", dir)...))
 	}
 	var err error
 	if o.JSON {
@@ -138,7 +136,7 @@ func reportSlice(t console.Terminal, o console.Mode, dir string, c *scorecard.Ca
 	return cmp.Or(err, exitStatus(c))
 }
 
-func describeOwnSteps(row *scorecard.Row, slice slicing.Slice) string {
+func describeOwnSteps(row *scorecard.Row, slice results.Slice) string {
 	var steps []string
 	for _, name := range row.Planned {
 		step := row.Steps.ByName()[name]

@@ -7,8 +7,8 @@ import (
 
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/sliceset"
-	"nines/internal/base/slicing"
 	"nines/internal/comparison/scorecard"
+	"nines/results"
 )
 
 // A stepID names a step by the index of its system's plan.
@@ -65,7 +65,7 @@ func assign(groups []*group, count int) []int {
 	for _, g := range groups {
 		weights = append(weights, runner.NominalDuration(g.pending...))
 	}
-	return slicing.Assign(weights, count)
+	return results.AssignSlices(weights, count)
 }
 
 func pendingBySlice(groups []*group, count int) [][]runner.Pending {
@@ -76,7 +76,7 @@ func pendingBySlice(groups []*group, count int) [][]runner.Pending {
 	return runs
 }
 
-func division(groups []*group, slice slicing.Slice) runner.Division {
+func division(groups []*group, slice results.Slice) runner.Division {
 	return runner.Division{
 		Slice: slice, Groups: len(groups), WhyEmpty: "There are more slices than groups of steps that must share a machine.",
 		Among: func(count int) [][]runner.Pending { return pendingBySlice(groups, count) },

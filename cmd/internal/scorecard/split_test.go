@@ -14,7 +14,6 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/internal/base/redact"
-	"nines/internal/base/slicing"
 	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
@@ -33,7 +32,7 @@ func planned(t *testing.T, c Command) ([]systemPlan, []*group) {
 	return plans, groups
 }
 
-func divided(t *testing.T, plans []systemPlan, groups []*group, slice slicing.Slice) (*scorecard.Card, []*group) {
+func divided(t *testing.T, plans []systemPlan, groups []*group, slice results.Slice) (*scorecard.Card, []*group) {
 	t.Helper()
 	c := &scorecard.Card{Slice: slice}
 	for _, p := range plans {
@@ -66,7 +65,7 @@ func TestSlicesHaveEveryStepOnce(t *testing.T) {
 		var all []string
 		sliceOf := make(map[string]int)
 		for index := 1; index <= count; index++ {
-			_, own := divided(t, plans, groups, slicing.Slice{Index: index, Count: count})
+			_, own := divided(t, plans, groups, results.Slice{Index: index, Count: count})
 			for _, step := range stepNames(restrict(plans, own)) {
 				all, sliceOf[step] = append(all, step), index
 			}
@@ -88,7 +87,7 @@ func TestSplitIsTheSameOnEveryMachine(t *testing.T) {
 	for _, cpus := range []int{1, 64} {
 		runtime.GOMAXPROCS(cpus)
 		plans, groups := planned(t, Command{Systems: []string{"raft", "etcd", "paxos", "2pc", "3pc"}})
-		c, _ := divided(t, plans, groups, slicing.Slice{Index: 1, Count: 3})
+		c, _ := divided(t, plans, groups, results.Slice{Index: 1, Count: 3})
 		cards = append(cards, c)
 	}
 	if !reflect.DeepEqual(cards[0], cards[1]) {
@@ -109,7 +108,7 @@ func TestSlicesOfAQuickScorecardAreBalanced(t *testing.T) {
 
 func TestSliceContinuesItsSteps(t *testing.T) {
 	plans, groups := planned(t, Command{Systems: []string{"raft", "paxos"}})
-	card, own := divided(t, plans, groups, slicing.Slice{Index: 1, Count: 1})
+	card, own := divided(t, plans, groups, results.Slice{Index: 1, Count: 1})
 	r := scoreRun{dir: t.TempDir(), card: card}
 	leave := func(step string, ended bool) {
 		run, _, err := resultdir.CreatePlanned(filepath.Join(r.dir, step), plans[0].Runs[0].Plan.Scenario, nil, nil)

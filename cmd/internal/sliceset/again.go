@@ -11,9 +11,8 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/base/shellword"
-	"nines/internal/base/slicing"
-	"nines/internal/measurement/slicerecord"
+	"nines/internal/base/humanize"
+	"nines/results"
 )
 
 // LockAgain locks the directory of a slice in order to continue it. The earlier attempt may still be ending, as when
@@ -24,7 +23,7 @@ func LockAgain(ctx context.Context, dir string, show *console.Display) (*os.File
 
 // ToComplete returns the command that runs a missing slice, or continues one that is among the inputs. A slice in an
 // archive gets another attempt.
-func (s *Set) ToComplete(slice slicing.Slice) []string {
+func (s *Set) ToComplete(slice results.Slice) []string {
 	in, chosen := s.unfinished[slice]
 	if all := s.Attempts(slice); !chosen && len(all) > 0 {
 		in = all[len(all)-1]
@@ -41,16 +40,16 @@ func (s *Set) ToComplete(slice slicing.Slice) []string {
 
 // Advise prints which attempts were used, and the commands that complete the first few slices that are missing or did
 // not finish.
-func (s *Set) Advise(w io.Writer, all []slicerecord.Record) {
+func (s *Set) Advise(w io.Writer, all []results.SliceRecord) {
 	s.describeAttempts(w)
 	const most = 8
-	lacking := slices.DeleteFunc(slices.Clone(all), func(r slicerecord.Record) bool { return r.Complete })
+	lacking := slices.DeleteFunc(slices.Clone(all), func(r results.SliceRecord) bool { return r.Complete })
 	for _, r := range lacking[:min(most, len(lacking))] {
 		state := "did not finish"
 		if len(s.Attempts(r.Slice)) == 0 {
 			state = "is missing"
 		}
-		fmt.Fprintf(w, "warning: slice %s %s; to complete it, run: %s\n", r.Slice, state, shellword.Join(s.ToComplete(r.Slice)...))
+		fmt.Fprintf(w, "warning: slice %s %s; to complete it, run: %s\n", r.Slice, state, humanize.ShellWords(s.ToComplete(r.Slice)...))
 	}
 	if more := len(lacking) - most; more > 0 {
 		fmt.Fprintf(w, "warning: %d of the later slices must be completed in the same way\n", more)

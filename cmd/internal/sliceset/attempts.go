@@ -7,7 +7,7 @@ import (
 
 	"nines/cmd/internal/attempt"
 	"nines/internal/base/humanize"
-	"nines/internal/base/slicing"
+	"nines/results"
 )
 
 // A use is what the merge has made of one of several attempts at a slice.
@@ -18,12 +18,12 @@ type use struct {
 }
 
 // Attempts returns the inputs that are the given slice, the earliest first.
-func (s *Set) Attempts(slice slicing.Slice) []Input {
+func (s *Set) Attempts(slice results.Slice) []Input {
 	return slices.DeleteFunc(slices.Clone(s.Inputs), func(in Input) bool { return in.Slice != slice })
 }
 
 // Present returns the slices that are among the inputs.
-func (s *Set) Present() (all []slicing.Slice) {
+func (s *Set) Present() (all []results.Slice) {
 	for _, in := range s.Inputs {
 		all = append(all, in.Slice)
 	}
@@ -32,7 +32,7 @@ func (s *Set) Present() (all []slicing.Slice) {
 
 // Choose returns the attempt that supplies a piece of a slice, such as a trial. It calls outcomeOf only if there are
 // several attempts. That may write to them, because they are copies then. Call it before [Set.OpenOut].
-func (s *Set) Choose(slice slicing.Slice, piece string, outcomeOf func(Input) (attempt.Outcome, error)) (Input, error) {
+func (s *Set) Choose(slice results.Slice, piece string, outcomeOf func(Input) (attempt.Outcome, error)) (Input, error) {
 	all := s.Attempts(slice)
 	if len(all) == 1 {
 		return all[0], nil
@@ -73,7 +73,7 @@ func (s *Set) Use(in Input, what string) {
 }
 
 // Finished reports whether some attempt at a slice has ended, and no other one supplies a piece that it has not finished.
-func (s *Set) Finished(slice slicing.Slice, hasEnded func(Input) bool) bool {
+func (s *Set) Finished(slice results.Slice, hasEnded func(Input) bool) bool {
 	if in, ok := s.unfinished[slice]; ok {
 		return hasEnded(in)
 	}

@@ -20,7 +20,6 @@ import (
 
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/slicing"
 	"nines/results"
 )
 
@@ -44,7 +43,7 @@ func (k Kind) noun() string {
 type Input struct {
 	Dir     string        `json:"-"` // it may be temporary: see [Set.Explain]
 	Kind    Kind          `json:"-"`
-	Slice   slicing.Slice `json:"slice"`
+	Slice   results.Slice `json:"slice"`
 	Command []string      `json:"command"` // the command that repeats the slice
 	Started time.Time     `json:"started"` // tells two attempts apart; continuing a slice does not change it
 	IsCopy  bool          `json:"-"`       // the previous input is the same attempt; either may have been continued since

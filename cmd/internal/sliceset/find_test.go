@@ -15,7 +15,6 @@ import (
 	"testing/fstest"
 
 	"nines/cmd/internal/exit"
-	"nines/internal/base/slicing"
 	"nines/results"
 )
 
@@ -99,7 +98,7 @@ func TestFindOpensWhatCIDelivers(t *testing.T) {
 			t.Errorf("%q: got %q, want %q", paths, got, want)
 		}
 		for index, want := range map[int]string{1: "--resume in/a/", 2: "--slice 2/4"} {
-			if got := strings.Join(set.ToComplete(slicing.Slice{Index: index, Count: 4}), " "); !strings.Contains(filepath.ToSlash(got), want) {
+			if got := strings.Join(set.ToComplete(results.Slice{Index: index, Count: 4}), " "); !strings.Contains(filepath.ToSlash(got), want) {
 				t.Errorf("to complete slice %d: %s", index, got)
 			}
 		}

@@ -13,7 +13,6 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
-	"nines/internal/base/slicing"
 	"nines/results"
 )
 
@@ -28,7 +27,7 @@ type marker struct {
 
 // A held is an attempt that was merged: one execution of a slice, including its continuations.
 type held struct {
-	Slice   slicing.Slice `json:"slice"`
+	Slice   results.Slice `json:"slice"`
 	Started time.Time     `json:"started"`
 	From    string        `json:"from,omitempty"`
 	use
@@ -48,7 +47,7 @@ func (o *Out) Close() { _ = o.lock.Close() }
 // files that it wrote then, and leaves any others.
 func (s *Set) OpenOut(ctx context.Context, dir string) (*Out, error) {
 	if dir == "" {
-		dir = resultdir.DefaultName("merged", slicing.Slice{})
+		dir = resultdir.DefaultName("merged", results.Slice{})
 	}
 	if err := s.CheckOutside(dir); err != nil {
 		return nil, exit.BadInput(fmt.Errorf("--out: %w", err))

@@ -13,8 +13,6 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/internal/base/buildid"
 	"nines/internal/base/humanize"
-	"nines/internal/base/shellword"
-	"nines/internal/base/slicing"
 	"nines/results"
 )
 
@@ -28,7 +26,7 @@ type Set struct {
 
 	scratch
 	uses       map[string]use          // what [Set.Choose] has decided, by directory
-	unfinished map[slicing.Slice]Input // the attempts that it has chosen for a piece that they have not finished
+	unfinished map[results.Slice]Input // the attempts that it has chosen for a piece that they have not finished
 }
 
 func newSet(all []Input) (*Set, error) {
@@ -58,11 +56,11 @@ func newSet(all []Input) (*Set, error) {
 			in.attempt = all[i-1].attempt + 1
 		}
 	}
-	return &Set{Kind: first.Kind, Count: first.Slice.Count, Inputs: all, uses: map[string]use{}, unfinished: map[slicing.Slice]Input{}}, nil
+	return &Set{Kind: first.Kind, Count: first.Slice.Count, Inputs: all, uses: map[string]use{}, unfinished: map[results.Slice]Input{}}, nil
 }
 
 // Command returns the command that runs a slice, or the whole work for the zero slice.
-func (s *Set) Command(slice slicing.Slice) []string { return slice.Command(s.Inputs[0].Command) }
+func (s *Set) Command(slice results.Slice) []string { return slice.Command(s.Inputs[0].Command) }
 
 // A Property is something in which all slices must agree, such as a field of the scenario.
 type Property struct {
@@ -115,11 +113,11 @@ func relocate(got, want []Property) []Property {
 
 // DescribeCommands continues a list of differences with the commands of two slices, unless they are the same.
 func DescribeCommands(a, b []string) string {
-	a, b = slicing.Slice{}.Command(a), slicing.Slice{}.Command(b)
+	a, b = results.Slice{}.Command(a), results.Slice{}.Command(b)
 	if slices.Equal(a, b) {
 		return ""
 	}
-	return fmt.Sprintf("; the commands are %s against %s", shellword.Join(a...), shellword.Join(b...))
+	return fmt.Sprintf("; the commands are %s against %s", humanize.ShellWords(a...), humanize.ShellWords(b...))
 }
 
 // Differences lists the first few properties that differ, or returns "".

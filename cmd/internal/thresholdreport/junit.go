@@ -11,7 +11,7 @@ import (
 	"nines/analysis/threshold"
 	"nines/cmd/internal/exit"
 	"nines/internal/base/redact"
-	"nines/internal/measurement/checkname"
+	"nines/results"
 )
 
 type testSuites struct {
@@ -169,7 +169,7 @@ func (c *Checks) validityCase(trial string, s *analysis.Summary) testCase {
 		failed = append(failed, "the trial ended early: "+s.Facts.Failure)
 	}
 	for _, g := range s.Gates {
-		line := strings.TrimSuffix(fmt.Sprintf("%s: %s; %s", checkname.Flaw(g.Name), g.Saw, g.Do), "; ")
+		line := strings.TrimSuffix(fmt.Sprintf("%s: %s; %s", results.CheckFlaw(g.Name), g.Saw, g.Do), "; ")
 		switch {
 		case g.Name == analysis.GateCorrect: // reported by the consistency test case
 		case !g.Pass:

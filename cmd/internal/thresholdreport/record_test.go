@@ -11,7 +11,6 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/slicing"
 	"nines/results"
 )
 
@@ -25,7 +24,7 @@ func TestBegunRunKeepsItsThresholds(t *testing.T) {
 		"the manifest": {manifest: results.Manifest{ThresholdFlags: &results.ThresholdFlags{Thresholds: []string{breached}, FailOn: []string{median}}}},
 		"earlier outcomes": {file: results.ThresholdsFile, text: `{"schema": 1, "results": [{"threshold": "regression test"}, {"threshold": "throughput > 5op/s"},
 			{"threshold": "throughput > 50op/s"}, {"threshold": "throughput > 50op/s"}, {"threshold": "--fail-on 'throughput > 1'"}]}`},
-		"an earlier slice": {results.Manifest{Slice: slicing.Slice{Index: 1, Count: 2}}, "deferred-thresholds.json",
+		"an earlier slice": {results.Manifest{Slice: results.Slice{Index: 1, Count: 2}}, "deferred-thresholds.json",
 			`{"schema": 1, "thresholds": ["throughput > 50op/s", "throughput(other) > 50op/s"], "fail_on": ["throughput > 1"]}`},
 	} {
 		run, err := results.Create(t.TempDir(), c.manifest)

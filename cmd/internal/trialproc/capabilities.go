@@ -10,11 +10,11 @@ import (
 	"os/exec"
 	"slices"
 
-	"nines/bench"
 	"nines/chaos"
 	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/internal/base/suggest"
 	"nines/internal/run/assembly"
 	"nines/internal/run/declared"
 )
@@ -34,7 +34,7 @@ type capabilitiesResponse struct {
 func (c *CapabilitiesCommand) Run(t console.Terminal, outside assembly.Outside) error {
 	i := slices.Index(outside.Names(), c.System)
 	if i < 0 {
-		return exit.BadInput(bench.UnknownName("system", c.System, outside.Names()))
+		return exit.BadInput(suggest.Unknown("system", c.System, outside.Names()))
 	}
 	lacks, err := declared.Lacks(*outside[i].Declaration)
 	r := capabilitiesResponse{Lacks: &lacks}

@@ -9,7 +9,6 @@ import (
 
 	"nines/bench/trial"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/recordvalues"
 	"nines/internal/run/assembly"
 	"nines/internal/run/setup"
 	"nines/results"
@@ -54,10 +53,10 @@ func (f *FailedTrial) Record(dir string) error {
 	facts.Started = f.Began
 	facts.Failure, facts.Cut = f.Cause.Error(), true
 	if f.Cause.NotStarted != "" {
-		facts.FailureKind = recordvalues.Unavailable
+		facts.FailureKind = results.Unavailable
 	}
 	if f.Cause.Stuck != nil {
-		facts.FailureKind = recordvalues.Stuck
+		facts.FailureKind = results.Stuck
 	}
 	if !f.Cause.NeedsRealTime() { // a continuation would get stuck too
 		facts.Episodes = RemainingEpisodes(facts.Episodes, f.Episode)

@@ -9,7 +9,6 @@ import (
 	"nines/adapters"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/footprint"
 	"nines/internal/run/assembly"
 )
@@ -19,7 +18,7 @@ func existingClient(x *assembly.Spec, e adapters.Existing) (server.Server, error
 	s, err := x.Adapter.Join(e)
 	if err == nil {
 		volume, _ := x.WriteVolume()
-		if expect := clientfuncs.Of(s).Expect; expect != nil {
+		if expect := server.FuncsOf(s).Expect; expect != nil {
 			expect(volume)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/prober"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
 	"nines/internal/existing/footprint"
+	"nines/results"
 )
 
 // armGuard makes a watch that writes stop when the cluster is out of space. It is called before the first request.
@@ -119,7 +119,7 @@ func (v *session) supervise(w *prober.Prober, saver *checkpointer, stop func()) 
 	all.Go(func() {
 		err := v.guard.Wait(ctx)
 		if full, ok := errors.AsType[*footprint.FullError](err); ok {
-			w.EndUnobserved(full.Since, recordvalues.OutOfSpace)
+			w.EndUnobserved(full.Since, results.OutOfSpace)
 		}
 		fail(err)
 	})

@@ -20,8 +20,8 @@ import (
 	"nines/cmd/internal/trialproc"
 	"nines/internal/base/command"
 	"nines/internal/base/redact"
+	"nines/internal/base/suggest"
 	"nines/internal/base/text"
-	"nines/internal/existing/clientfuncs"
 	"nines/internal/existing/footprint"
 	"nines/internal/existing/refusal"
 	"nines/internal/existing/service"
@@ -86,7 +86,7 @@ func (c *Request) serverAt(client *contact.Client) (*target, error) {
 		on.rate = min(on.rate, on.highestRate)
 	}
 	on.client = client
-	on.funcs = clientfuncs.Of(s)
+	on.funcs = server.FuncsOf(s)
 	if on.funcs.AllowLeftovers != nil { // unlike a trial, a watch does not fail if its data remains
 		on.funcs.AllowLeftovers()
 	}
@@ -151,7 +151,7 @@ type target struct {
 
 	// leavesKeys is true if the client cannot delete what it writes.
 	leavesKeys bool
-	funcs      clientfuncs.Funcs  // of the client
+	funcs      server.ClientFuncs // of the client
 	endpoints  []refusal.Endpoint // nil for --tcp and --exec
 	command    string             // the executable of --exec
 	// start connects to the target. Node events are passed to onEvent.
@@ -239,7 +239,7 @@ func LookupServer(name, addresses string) (sys adapters.System, err error) {
 	if all := Servers(); scenario.IsSystemFile(name) {
 		lookup = readSystemFile
 	} else if !slices.Contains(all, name) {
-		return sys, fmt.Errorf("%w; for other services, use nines watch with a system file, --http, --tcp or --exec", bench.UnknownName("server", name, all))
+		return sys, fmt.Errorf("%w; for other services, use nines watch with a system file, --http, --tcp or --exec", suggest.Unknown("server", name, all))
 	}
 	if addresses == "" {
 		return sys, fmt.Errorf("%s needs the addresses of its nodes: add --endpoints HOST:PORT,HOST:PORT,…", name)

@@ -29,8 +29,8 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
+	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
-	"nines/internal/base/shellword"
 	"nines/results"
 )
 
@@ -147,7 +147,7 @@ func (v *session) recoverable(err error) error {
 	if errors.Is(err, exit.ErrInterrupted) {
 		advice = "for the report, run"
 	}
-	return fmt.Errorf("%w (the recorded data is kept; %s: nines report %s)", err, advice, shellword.Quote(v.run.Dir()))
+	return fmt.Errorf("%w (the recorded data is kept; %s: nines report %s)", err, advice, humanize.ShellWord(v.run.Dir()))
 }
 
 // complete analyses the finished trial, writes its outages, and marks the run as ended. live are the

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/faultkind"
+	"nines/bench"
 )
 
 // An Expr is a [Call], [Annotation], [At], [Together], [Choice], [Sequence] or [Opaque].
@@ -151,24 +151,24 @@ func (c Call) InjectedKind() string {
 	for _, t := range c.Targets {
 		targets = append(targets, t.String())
 	}
-	return cmp.Or(faultkind.OnHolder(c.Kind, targets), c.Kind)
+	return cmp.Or(bench.KindOnHolder(c.Kind, targets), c.Kind)
 }
 
 // HitsHolder reports whether the call acts on the holder of the lock, and so on no node.
-func (c Call) HitsHolder() bool { return faultkind.HitsHolder(c.InjectedKind()) }
+func (c Call) HitsHolder() bool { return bench.HitsHolder(c.InjectedKind()) }
 
 // Class returns what the analysis assumes about the call.
-func (c Call) Class() faultkind.Class { return faultkind.ClassWith(c.InjectedKind(), c.Graceful()) }
+func (c Call) Class() bench.FaultClass { return bench.FaultClassWith(c.InjectedKind(), c.Graceful()) }
 
 // Effect returns what the call does to its nodes.
-func (c Call) Effect() faultkind.Effect {
+func (c Call) Effect() bench.FaultEffect {
 	if c.HitsHolder() {
-		return faultkind.Unharmed
+		return bench.EffectUnharmed
 	}
-	effect := faultkind.SignatureOf(c.Kind).Effect
+	effect := bench.FaultSignatureOf(c.Kind).Effect
 	namesProcess := c.Kind == "crash" && len(c.Args) > 0
 	if namesProcess { // the node's other processes keep running, and may start it again
-		return faultkind.Unsteady
+		return bench.EffectUnsteady
 	}
 	return effect
 }

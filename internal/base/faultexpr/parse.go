@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"nines/internal/base/faultkind"
+	"nines/bench"
 )
 
 // Read reads a fault that a user wrote, with this grammar:
@@ -173,13 +173,13 @@ func (p *parser) argument(within Span) Span {
 // callOf tells the targets of a call from its other arguments.
 func callOf(s Source) Call {
 	untargeted := Call{Kind: s.Name.Text, Args: textsOf(s.Args), Source: s}
-	where := faultkind.SignatureOf(s.Name.Text).Targets
-	if len(s.Args) == 0 || where == faultkind.NoArgument {
+	where := bench.FaultSignatureOf(s.Name.Text).Targets
+	if len(s.Args) == 0 || where == bench.NoArgument {
 		return untargeted
 	}
 	c := Call{Kind: s.Name.Text, Args: untargeted.Args[1:], Source: s}
 	var written []Span
-	if written, c.Between = s.Args[0].Targets(); where == faultkind.EveryArgument && len(s.Args) > 1 {
+	if written, c.Between = s.Args[0].Targets(); where == bench.EveryArgument && len(s.Args) > 1 {
 		written, c.Between, c.Args = s.Args, Comma, nil
 	}
 	for _, t := range written {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/base/faultkind"
+	"nines/bench"
 )
 
 func describeCalls(e Expr) string {
@@ -65,7 +65,7 @@ func TestReadKeepsPositions(t *testing.T) {
 }
 
 func TestQuotedTextIsNoCall(t *testing.T) {
-	cuts := func(c faultkind.Class) bool { return c.Cuts }
+	cuts := func(c bench.FaultClass) bool { return c.Cuts }
 	for fault, want := range map[string]bool{
 		"kill(n1) + one-way(leader -> rest)":  true,
 		`mark("one-way(leader -> n1)")`:       false,

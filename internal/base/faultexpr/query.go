@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/faultkind"
+	"nines/bench"
 )
 
 // All yields an expression and everything that it is composed of, in the order of the text.
@@ -49,7 +49,7 @@ func HasKind(fault string, kinds ...string) bool {
 }
 
 // HasClass reports whether the class of any call of a fault passes a test.
-func HasClass(fault string, test func(faultkind.Class) bool) bool {
+func HasClass(fault string, test func(bench.FaultClass) bool) bool {
 	return slices.ContainsFunc(Calls(Parse(fault)), func(c Call) bool { return test(c.Class()) })
 }
 

@@ -7,12 +7,12 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/internal/base/printable"
+	"nines/internal/base/humanize"
 )
 
 // EscapeCell escapes formulas and control characters. Every CSV cell that can hold the text of a user or
 // a server must pass through it.
-func EscapeCell(text string) string { return EscapeFormula(printable.Escape(text)) }
+func EscapeCell(text string) string { return EscapeFormula(humanize.Printable(text)) }
 
 // EscapeFormula prefixes an apostrophe to text that a spreadsheet would evaluate as a formula. A [Reader]
 // removes the apostrophe again.

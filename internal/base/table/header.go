@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/bench"
+	"nines/internal/base/suggest"
 )
 
 // widthOfFirstRow is the placeholder width of a table without a header, until its first row is read.
@@ -83,7 +83,7 @@ func Nearest(c Column, names []string) string {
 		at := strings.LastIndexByte(c.Name, '_')
 		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.HasSuffix(name, c.Name[at:]) })
 	}
-	return bench.Nearest(c.Name, names)
+	return suggest.Nearest(c.Name, names)
 }
 
 func truncate(text string) string {

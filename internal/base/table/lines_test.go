@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 var columns = []Column{{Name: "name"}, {Name: "note", Optional: true}, {Name: "at_ms", Instant: true}}
@@ -51,7 +50,7 @@ func TestCellsOfSeveralLines(t *testing.T) {
 		}
 	}
 	_, err := all(strings.NewReader("name,note,at_ms\nx,,1\na,\"one,1\nb,,2\n"))
-	messagetest.Error(t, messages, "an open quote", err, "f:3:3")
+	golden.Error(t, messages, "an open quote", err, "f:3:3")
 }
 
 // endless is a reader that repeats a text forever.
@@ -93,7 +92,7 @@ func TestEndlessTables(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 			continue
 		}
-		messagetest.Error(t, messages, name, problems[0], c.values)
+		golden.Error(t, messages, name, problems[0], c.values)
 		if text.read > 2*MaxLine {
 			t.Errorf("%s: %d MB were read", name, text.read>>20)
 		}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func TestThousandsSeparators(t *testing.T) {
@@ -32,9 +31,9 @@ func TestThousandsSeparators(t *testing.T) {
 		for _, err := r.Next(); err == nil; _, err = r.Next() {
 		}
 		err := book.Err()
-		messagetest.ErrorIf(t, messages, cells, err, refused != "")
+		golden.ErrorIf(t, messages, cells, err, refused != "")
 		if refused != "" {
-			messagetest.Values(t, fmt.Sprint(err), "f:2 outage_ms "+refused)
+			golden.Values(t, fmt.Sprint(err), "f:2 outage_ms "+refused)
 		}
 	}
 }

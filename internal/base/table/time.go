@@ -7,20 +7,21 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"nines/bench"
 )
 
+// NoTime stands for a time that never came, as in the samples of a trial.
+const NoTime time.Duration = math.MaxInt64
+
 // ParseTime parses a number in the given unit, to the nanosecond, or a timestamp with a time zone. An
-// empty cell is [bench.Never]. If comma is set, a comma may be the decimal separator. A number may have
+// empty cell is [NoTime]. If comma is set, a comma may be the decimal separator. A number may have
 // thousands separators: see [Ungrouped].
 func ParseTime(text []byte, unit time.Duration, comma bool) (at time.Duration, ok bool) {
 	if len(text) == 0 {
-		return bench.Never, true
+		return NoTime, true
 	}
 	if c := text[len(text)-1] | 0x20; c >= 'a' && c <= 'z' || text[0] == '<' {
 		if _, nothing := NullWord(text); nothing {
-			return bench.Never, true
+			return NoTime, true
 		}
 	}
 	if unit == 0 || len(text) > 10 && text[4] == '-' {

@@ -12,7 +12,6 @@ import (
 	"unicode/utf16"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 func read(t *testing.T, data string) (string, error) {
@@ -97,7 +96,7 @@ func TestOpen(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := Open(path)
-	messagetest.Error(t, messages, "a spreadsheet", err, path)
+	golden.Error(t, messages, "a spreadsheet", err, path)
 	if err := os.WriteFile(path, []byte("text"), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,6 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 )
 
 // Different spellings of the same content give the same tree.
@@ -51,7 +50,7 @@ func TestRefused(t *testing.T) {
 		"a: [1\nb: 2\n":      "",
 	} {
 		_, err := Parse("f", []byte(text))
-		messagetest.Error(t, messages, text, err, mentions)
+		golden.Error(t, messages, text, err, mentions)
 	}
 }
 
@@ -63,7 +62,7 @@ func TestEndlessMerges(t *testing.T) {
 		text += fmt.Sprintf("a%d: &a%d {<<: [*a%d, *a%d], k%d: 1}\n", i, i, i-1, i-1, i)
 	}
 	_, err := Parse("f", []byte(text))
-	messagetest.Error(t, messages, "error", err, "100000")
+	golden.Error(t, messages, "error", err, "100000")
 }
 
 // A mapping may merge itself, and a merge key may refer to something that is not a mapping.

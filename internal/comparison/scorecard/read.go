@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"nines/internal/base/humanize"
-	"nines/internal/measurement/slicerecord"
 	"nines/results"
 )
 
@@ -34,7 +33,7 @@ func Read(dir string) (*Card, error) {
 
 // Lacks says in sentences which slices and steps are missing, or returns "". The steps must have been read.
 func (c *Card) Lacks() string {
-	sentences := slicerecord.Gaps(c.Slices)
+	sentences := results.SliceGaps(c.Slices)
 	var lacking []string
 	for i := range c.Rows {
 		r := &c.Rows[i]

@@ -7,10 +7,7 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/internal/base/recordvalues"
-	"nines/internal/base/slicing"
 	"nines/internal/comparison/rounds"
-	"nines/internal/measurement/slicerecord"
 	"nines/results"
 )
 
@@ -48,9 +45,9 @@ type Card struct {
 	Comparisons []*rounds.Comparison `json:"comparisons,omitempty"` // one for each class
 
 	// Slice is set if the directory has only some steps. Its rows then get no values.
-	Slice slicing.Slice `json:"slice,omitzero"`
+	Slice results.Slice `json:"slice,omitzero"`
 	// Slices describes that slice, or all that a scorecard was merged from. Machine is then only that of the first.
-	Slices []slicerecord.Record `json:"slices,omitempty"`
+	Slices []results.SliceRecord `json:"slices,omitempty"`
 }
 
 // RowOf returns the index of a system's row, or -1.
@@ -100,9 +97,9 @@ type Row struct {
 
 	Split map[string]Assignment `json:"split,omitempty"` // by step, if the scorecard has slices
 
-	Origin     recordvalues.Origin `json:"origin,omitempty"`
-	Changed    []string            `json:"changed_settings,omitempty"` // as NAME=VALUE
-	Qualifiers []string            `json:"qualifiers,omitempty"`       // what the tables show beside its name
+	Origin     results.Origin `json:"origin,omitempty"`
+	Changed    []string       `json:"changed_settings,omitempty"` // as NAME=VALUE
+	Qualifiers []string       `json:"qualifiers,omitempty"`       // what the tables show beside its name
 
 	Transport string `json:"transport,omitempty"`          // of the links under faults; empty for a real server's own connections
 	Time      string `json:"time,omitempty"`               // virtual or real: the clock of its trials with faults

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/canceled"
 	"nines/internal/existing/reconnect"
 )
 
@@ -151,14 +150,14 @@ func (s brakedSession) Unwrap() bench.Client { return s.Client }
 // failure then counts as canceled, so that it is no error of the service.
 func (s brakedSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	if full := s.brake.Err(); full != nil {
-		return bench.Reply{}, reconnect.Mark(fmt.Errorf("%w: %w", full, bench.ErrRejected), canceled.Err)
+		return bench.Reply{}, reconnect.Mark(fmt.Errorf("%w: %w", full, bench.ErrRejected), bench.ErrCanceled)
 	}
 	sent := time.Now()
 	r, err := s.Client.Do(ctx, op)
 	s.brake.Observe(ctx, sent, err)
 	switch {
 	case err != nil && s.brake.Err() != nil:
-		err = reconnect.Mark(err, canceled.Err)
+		err = reconnect.Mark(err, bench.ErrCanceled)
 	case err == nil && op.Kind != bench.Read && op.Kind != bench.Receive:
 		s.brake.acknowledged.Add(1)
 	}

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/base/canceled"
 )
 
 // A failing session responds to every operation with the same error.
@@ -57,7 +56,7 @@ func TestBrake(t *testing.T) {
 	} {
 		b := Arm(nil)
 		sent, err := writeTwice(t, b, errors.New(text))
-		if (b.Err() != nil) != full || (sent == 1) != full || canceled.Is(t.Context(), err) != full {
+		if (b.Err() != nil) != full || (sent == 1) != full || bench.IsCanceled(t.Context(), err) != full {
 			t.Errorf("%s: %d writes were sent, and the brake says %v; want it pulled: %t", text, sent, b.Err(), full)
 		}
 		if bench.OutcomeOf(err) != bench.Unknown {

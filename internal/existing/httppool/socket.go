@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"nines/internal/existing/tcpstate"
+	"nines/internal/existing/reconnect"
 )
 
 // A socket is a TCP connection that knows how much of its data has reached the server, and whether net/http has
@@ -21,9 +21,9 @@ type socket struct {
 	mu       sync.Mutex
 	changed  sync.Cond
 	mayRead  bool
-	reading  bool            // a call of Read is in progress
-	consumed uint64          // how many bytes the earlier calls have returned
-	final    *tcpstate.State // the state when it was closed
+	reading  bool                // a call of Read is in progress
+	consumed uint64              // how many bytes the earlier calls have returned
+	final    *reconnect.TCPState // the state when it was closed
 }
 
 func newSocket(tcp net.Conn) *socket {
@@ -77,19 +77,19 @@ func (s *socket) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.final == nil {
-		s.final = new(tcpstate.Of(s.Conn))
+		s.final = new(reconnect.TCPStateOf(s.Conn))
 		s.changed.Broadcast()
 	}
 	return s.Conn.Close()
 }
 
-func (s *socket) state() tcpstate.State {
+func (s *socket) state() reconnect.TCPState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.final != nil {
 		return *s.final
 	}
-	return tcpstate.Of(s.Conn)
+	return reconnect.TCPStateOf(s.Conn)
 }
 
 // stale reports whether the server has closed an idle HTTP/1.1 connection or has sent something, which would be
@@ -101,7 +101,7 @@ func (s *socket) stale() bool {
 	for !s.reading && s.final == nil {
 		s.changed.Wait()
 	}
-	state := tcpstate.Of(s.Conn)
+	state := reconnect.TCPStateOf(s.Conn)
 	return s.final != nil || state.ClosedByPeer || state.Received > s.consumed
 }
 

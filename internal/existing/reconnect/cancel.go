@@ -3,20 +3,20 @@ package reconnect
 import (
 	"context"
 
-	"nines/internal/base/canceled"
+	"nines/bench"
 )
 
 // The monitor bounds its connections by ending requests before their timeout. It keeps the oldest ones where it can,
 // because their results tell a slow service from one that hangs.
 
 // ErrCanceled is the cause with which nines cancels the context of a request before its timeout.
-var ErrCanceled = Mark(context.Canceled, canceled.Err)
+var ErrCanceled = Mark(context.Canceled, bench.ErrCanceled)
 
 // markIfCanceled marks the error of a request whose context was canceled with [ErrCanceled]. Client libraries report
 // that in many ways.
 func markIfCanceled(ctx context.Context, err error) error {
-	if canceled.Is(ctx, err) {
-		return Mark(err, canceled.Err)
+	if bench.IsCanceled(ctx, err) {
+		return Mark(err, bench.ErrCanceled)
 	}
 	return err
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/canceled"
 )
 
 // maxWait is how long a request waits for a free connection. With an unbounded queue, every request to
@@ -23,7 +22,7 @@ func WithoutWaiting(ctx context.Context) context.Context {
 }
 
 // ErrBusy rejects a request because all connections that it may use are waiting for responses.
-var ErrBusy = Mark(fmt.Errorf("all connections of nines are in use: %w", bench.ErrRejected), canceled.Err)
+var ErrBusy = Mark(fmt.Errorf("all connections of nines are in use: %w", bench.ErrRejected), bench.ErrCanceled)
 
 // A Limiter bounds the requests in flight on each connection pool, and so the open connections. The zero
 // value is ready for use.
@@ -70,7 +69,7 @@ func (s *slots) take(ctx context.Context) error {
 	case <-time.After(maxWait):
 		return ErrBusy
 	case <-ctx.Done():
-		return Mark(fmt.Errorf("%w: %w", context.Cause(ctx), bench.ErrRejected), canceled.Err)
+		return Mark(fmt.Errorf("%w: %w", context.Cause(ctx), bench.ErrRejected), bench.ErrCanceled)
 	}
 }
 

@@ -14,8 +14,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
-	"nines/internal/base/shellword"
 	"nines/internal/existing/reconnect"
 )
 
@@ -159,7 +159,7 @@ func (e Endpoint) Busy(err error) bool {
 
 // fill puts the user and the scope into a fix, as words of a shell command.
 func (e Endpoint) fill(fix string) string {
-	return strings.NewReplacer("{user}", shellword.Quote(cmp.Or(e.User, "USER")), "{scope}", shellword.Quote(cmp.Or(e.Scope, "VHOST"))).Replace(fix)
+	return strings.NewReplacer("{user}", humanize.ShellWord(cmp.Or(e.User, "USER")), "{scope}", humanize.ShellWord(cmp.Or(e.Scope, "VHOST"))).Replace(fix)
 }
 
 // fellBack reports whether a later attempt went to the address with which a line begins.

@@ -11,7 +11,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/sleep"
-	"nines/internal/load/samplemerge"
 )
 
 // Count is the number of contenders. With three, one still waits after two faults.
@@ -37,7 +36,7 @@ type Contenders struct {
 	sessions *atomic.Uint64
 	started  time.Time // the origin of the samples' times, because the first election comes before the base instant is known
 
-	history   samplemerge.Recorder
+	history   bench.MergingRecorder
 	recording bool // Recorder has been called
 
 	mu        sync.Mutex

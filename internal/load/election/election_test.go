@@ -17,7 +17,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/sleep"
-	"nines/internal/measurement/belief"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -177,7 +176,7 @@ func (s *samples) Record(batch []bench.Sample) error {
 
 // An outcome is what the contenders recorded, and when the main load had no success.
 type outcome struct {
-	beliefs  []belief.Period
+	beliefs  []bench.Belief
 	fenced   int
 	downtime time.Duration
 }
@@ -219,7 +218,7 @@ func impair(t *testing.T, inject func(*Contenders, string) func(), length time.D
 			o.fenced++
 		}
 	}
-	o.beliefs = belief.Periods(history)
+	o.beliefs = bench.Beliefs(history)
 	o.downtime = time.Duration(failures.Load()) * period
 	return o
 }

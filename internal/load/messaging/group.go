@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/load/samplemerge"
 )
 
 // retryInterval is how long a consumer or a watcher waits after an error.
@@ -23,7 +22,7 @@ type group struct {
 	sessions *atomic.Uint64
 	running  sync.WaitGroup
 
-	history samplemerge.Recorder
+	history bench.MergingRecorder
 }
 
 func (g *group) start(ctx context.Context, cluster bench.Cluster, base time.Time, sessions *atomic.Uint64, to bench.Recorder) {

@@ -23,13 +23,12 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/sleep"
 )
 
 // Untracked is the ID of the messages that only test a connection. No workload uses it, and consumers do not
 // record it.
-const Untracked = recordvalues.UntrackedValue
+const Untracked = bench.UntrackedValue
 
 // Poll is how long a client waits for a message in one [bench.Receive].
 const Poll = 250 * time.Millisecond

@@ -14,7 +14,6 @@ import (
 	"nines/bench"
 	"nines/internal/base/sleep"
 	"nines/internal/measurement/shard"
-	"nines/internal/measurement/trialkind"
 	"nines/results"
 )
 
@@ -245,4 +244,4 @@ func (r *Reader) pace(ctx context.Context) error {
 	return r.Pace(ctx)
 }
 
-func (r *Reader) existing() bool { return trialkind.Of(r.Facts).OnExistingCluster() }
+func (r *Reader) existing() bool { return results.KindOf(r.Facts).OnExistingCluster() }

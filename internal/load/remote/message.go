@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // The protocol is gob-encoded. The trial sends requests, and an agent sends responses.
@@ -39,7 +39,7 @@ type response struct {
 	At      time.Duration // verbTime: agent time; verbReady: the origin of the agent's clock as Unix time
 	Samples []byte        // verbSamples: encoded by package spill, with agent times relative to the base time
 	Txns    []bench.TxnRecord
-	Report  []byte               // verbDone: the report of the agent's Work
-	Why     string               // verbError: why the task failed
-	Failure recordvalues.Failure // verbError: the kind of that failure
+	Report  []byte          // verbDone: the report of the agent's Work
+	Why     string          // verbError: why the task failed
+	Failure results.Failure // verbError: the kind of that failure
 }

@@ -15,9 +15,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/test/golden"
-	"nines/internal/test/messagetest"
 	"nines/internal/test/testenv"
 	"nines/results"
 )
@@ -283,7 +281,7 @@ func TestLostAgent(t *testing.T) {
 				if err == nil {
 					t.Fatal("no error")
 				}
-				messagetest.Values(t, err.Error(), "2")
+				golden.Values(t, err.Error(), "2")
 				text := err.Error()
 				if tc.spoil != nil { // the cause depends on which end notices the closed stream first
 					text, _, _ = strings.Cut(text, ": ")
@@ -302,7 +300,7 @@ func TestFailureKeepsItsKind(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err = c.Work(t.Context(), time.Now(), &record{}, &record{})
-		if got := recordvalues.FailureOf(err); got != recordvalues.ClientFailed {
+		if got := results.FailureOf(err); got != results.ClientFailed {
 			t.Errorf("%v has the kind %q", err, got)
 		}
 	})

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/spill"
+	"nines/results"
 )
 
 // A Session gives an agent's [Work] its schedule and its recorders.
@@ -67,7 +67,7 @@ type server struct {
 func (s *server) work(ctx context.Context, task []byte, prepare func(context.Context, []byte) (Work, error)) {
 	do, err := prepare(ctx, task)
 	if err != nil {
-		s.send(response{Verb: verbError, Why: err.Error(), Failure: recordvalues.FailureOf(err)})
+		s.send(response{Verb: verbError, Why: err.Error(), Failure: results.FailureOf(err)})
 		return
 	}
 	s.send(response{Verb: verbReady, At: time.Duration(s.epoch.UnixNano())})
@@ -75,7 +75,7 @@ func (s *server) work(ctx context.Context, task []byte, prepare func(context.Con
 	case at := <-s.begin:
 		report, err := do(ctx, Session{Base: s.epoch.Add(at), Ends: s.ends, Samples: s.responseWriter, Txns: s.responseWriter})
 		if err != nil {
-			s.send(response{Verb: verbError, Why: err.Error(), Failure: recordvalues.FailureOf(err)})
+			s.send(response{Verb: verbError, Why: err.Error(), Failure: results.FailureOf(err)})
 			return
 		}
 		s.send(response{Verb: verbDone, Report: report})

@@ -5,8 +5,6 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
 )
 
 // A derivation reads the text of a fault beside the lists of its record, which are in the order of that text.
@@ -15,14 +13,14 @@ type derivation struct {
 	calls      int               // in the whole fault
 	targets    []bench.Target    // those of the calls that are yet to be read; nil once they do not fit the text
 	operations []bench.Operation // likewise
-	parts      []faultpart.Part
+	parts      []bench.FaultPart
 }
 
 // derive returns the parts of an injection that has no record of them.
-func derive(v *bench.Interval) []faultpart.Part {
+func derive(v *bench.Interval) []bench.FaultPart {
 	fault := faultexpr.Resolve(v.Fault, v.Picked)
 	d := derivation{record: v, calls: len(faultexpr.Calls(fault)), targets: v.Targets, operations: v.Operations}
-	frame := faultpart.Part{From: v.Start, To: v.HealFrom, End: v.End}
+	frame := bench.FaultPart{From: v.Start, To: v.HealFrom, End: v.End}
 	if frame.To < frame.From { // healing has not begun
 		frame.To = bench.Never
 	}
@@ -41,7 +39,7 @@ func derive(v *bench.Interval) []faultpart.Part {
 }
 
 // read adds the parts of an expression. frame has their times and their origin.
-func (d *derivation) read(e faultexpr.Expr, frame faultpart.Part) {
+func (d *derivation) read(e faultexpr.Expr, frame bench.FaultPart) {
 	switch e := e.(type) {
 	case faultexpr.Call:
 		d.readCall(e, frame)
@@ -59,7 +57,7 @@ func (d *derivation) read(e faultexpr.Expr, frame faultpart.Part) {
 	}
 }
 
-func (d *derivation) readTogether(terms faultexpr.Together, frame faultpart.Part) {
+func (d *derivation) readTogether(terms faultexpr.Together, frame bench.FaultPart) {
 	var operation *bench.Operation // the record of the previous term
 	for _, term := range terms {
 		if trigger, ok := term.(faultexpr.At); ok {
@@ -72,7 +70,7 @@ func (d *derivation) readTogether(terms faultexpr.Together, frame faultpart.Part
 }
 
 // readSequence bounds each stage by the starts of its neighbors, which only the record of a long sequence has.
-func (d *derivation) readSequence(stages faultexpr.Sequence, frame faultpart.Part) {
+func (d *derivation) readSequence(stages faultexpr.Sequence, frame bench.FaultPart) {
 	starts := d.record.Stages
 	frame.Approximate = true
 	for i, stage := range stages {
@@ -88,13 +86,13 @@ func (d *derivation) readSequence(stages faultexpr.Sequence, frame faultpart.Par
 }
 
 // readTrigger adds the fault that a step of an operation triggered. Its targets are not recorded.
-func (d *derivation) readTrigger(trigger faultexpr.At, o *bench.Operation, frame faultpart.Part) {
+func (d *derivation) readTrigger(trigger faultexpr.At, o *bench.Operation, frame bench.FaultPart) {
 	if o != nil && o.Triggered == nil && d.record.Error == "" { // the operation did not get as far as that step
 		return
 	}
 	calls := faultexpr.Calls(trigger)
 	nodes := d.record.Nodes
-	frame.Origin, frame.Approximate = faultpart.Triggered, true
+	frame.Origin, frame.Approximate = bench.OriginTriggered, true
 	if o != nil && o.Triggered != nil {
 		t := o.Triggered
 		nodes, frame.Approximate = t.Nodes, len(calls) > 1
@@ -117,7 +115,7 @@ func (d *derivation) operationOf(e faultexpr.Expr) *bench.Operation {
 	return next
 }
 
-func (d *derivation) readCall(c faultexpr.Call, frame faultpart.Part) {
+func (d *derivation) readCall(c faultexpr.Call, frame bench.FaultPart) {
 	nodes, known := d.nodesOf(c)
 	p := partOf(c, nodes, frame)
 	if o := d.operationOf(c); o != nil {
@@ -126,20 +124,20 @@ func (d *derivation) readCall(c faultexpr.Call, frame faultpart.Part) {
 		return
 	}
 	// Only the record knows that a node was really stopped, and not just called so by another tool.
-	unconfirmed := p.Effect == faultkind.Stopped && len(without(nodes, d.record.Down)) > 0
+	unconfirmed := p.Effect == bench.EffectStopped && len(without(nodes, d.record.Down)) > 0
 	p.Approximate = p.Approximate || !known || unconfirmed
 	d.add(p)
 }
 
-func partOf(c faultexpr.Call, nodes []string, frame faultpart.Part) faultpart.Part {
+func partOf(c faultexpr.Call, nodes []string, frame bench.FaultPart) bench.FaultPart {
 	frame.Kind, frame.Graceful, frame.Effect, frame.Nodes = c.InjectedKind(), c.Graceful(), c.Effect(), nodes
 	if c.HitsHolder() {
-		frame.Nodes, frame.ContenderEffect = nil, faultkind.EffectOnHolder(frame.Kind)
+		frame.Nodes, frame.ContenderEffect = nil, bench.EffectOnHolder(frame.Kind)
 	}
 	return frame
 }
 
-func (d *derivation) add(p faultpart.Part) {
+func (d *derivation) add(p bench.FaultPart) {
 	if p.Approximate {
 		p = p.Approximated()
 	}
@@ -157,7 +155,7 @@ func (d *derivation) nodesOf(c faultexpr.Call) (nodes []string, known bool) {
 	}
 	if nodes, ok := d.takeTargets(c); ok {
 		// A system may act on another node than the selected one, as when it chooses its next leader itself.
-		if len(nodes) > 0 && len(without(nodes, all)) == 0 && c.Kind != faultkind.TransferLeader {
+		if len(nodes) > 0 && len(without(nodes, all)) == 0 && c.Kind != bench.KindTransferLeader {
 			return nodes, true
 		}
 		return all, false
@@ -168,7 +166,7 @@ func (d *derivation) nodesOf(c faultexpr.Call) (nodes []string, known bool) {
 		}
 		nodes = union(nodes, t.Members())
 	}
-	impliesOthers := faultkind.SignatureOf(c.Kind).Implied > 0
+	impliesOthers := bench.FaultSignatureOf(c.Kind).Implied > 0
 	if len(nodes) == 0 || impliesOthers || len(without(nodes, all)) > 0 {
 		return all, false
 	}
@@ -178,7 +176,7 @@ func (d *derivation) nodesOf(c faultexpr.Call) (nodes []string, known bool) {
 // takeTargets returns the nodes of the recorded targets that belong to the next call.
 func (d *derivation) takeTargets(c faultexpr.Call) (nodes []string, ok bool) {
 	written := slices.DeleteFunc(slices.Clone(c.Targets), faultexpr.Target.IsClients)
-	n := len(written) + faultkind.SignatureOf(c.Kind).Implied
+	n := len(written) + bench.FaultSignatureOf(c.Kind).Implied
 	if n > len(d.targets) {
 		d.targets = nil
 		return nil, false
@@ -191,15 +189,15 @@ func (d *derivation) takeTargets(c faultexpr.Call) (nodes []string, ok bool) {
 }
 
 // addUnexplainedStops adds the nodes that the record has as down, and that no part is known to have stopped.
-func (d *derivation) addUnexplainedStops(frame faultpart.Part) {
+func (d *derivation) addUnexplainedStops(frame bench.FaultPart) {
 	nodes := d.record.Down
 	for _, p := range d.parts {
-		if p.Effect == faultkind.Stopped {
+		if p.Effect == bench.EffectStopped {
 			nodes = without(nodes, p.Nodes)
 		}
 	}
 	if len(nodes) > 0 {
-		frame.Nodes, frame.Effect, frame.Approximate = nodes, faultkind.Stopped, false
+		frame.Nodes, frame.Effect, frame.Approximate = nodes, bench.EffectStopped, false
 		d.parts = append(d.parts, frame)
 	}
 }

@@ -5,12 +5,11 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/faultpart"
 )
 
 // Parts returns the parts of an injection. If the trial recorded none, as for the results of earlier releases and for
 // faults that other tools injected, it derives them from the other fields. The caller must not change the result.
-func Parts(v *bench.Interval) []faultpart.Part {
+func Parts(v *bench.Interval) []bench.FaultPart {
 	switch {
 	case v.NA != "":
 		return nil
@@ -21,8 +20,8 @@ func Parts(v *bench.Interval) []faultpart.Part {
 }
 
 // Own returns the parts of the fault itself, without those that prepared the cluster for it.
-func Own(v *bench.Interval) []faultpart.Part {
-	prepared := func(p faultpart.Part) bool { return p.Origin == faultpart.Preparatory }
+func Own(v *bench.Interval) []bench.FaultPart {
+	prepared := func(p bench.FaultPart) bool { return p.Origin == bench.OriginPreparatory }
 	return slices.DeleteFunc(slices.Clone(Parts(v)), prepared)
 }
 

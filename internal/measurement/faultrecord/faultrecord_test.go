@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
 )
 
 // Package chaos compares the derived parts of its own faults with the recorded ones. These records have less.
@@ -55,7 +54,7 @@ func FuzzParts(f *testing.F) {
 		v := bench.Interval{Fault: fault, Picked: picked, Nodes: strings.Fields(nodes), Down: strings.Fields(down), HealFrom: 1, End: 1}
 		var got []string
 		for _, p := range Parts(&v) {
-			if p.Effect == faultkind.Stopped {
+			if p.Effect == bench.EffectStopped {
 				got = union(got, p.Nodes)
 			}
 		}

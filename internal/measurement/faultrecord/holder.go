@@ -4,11 +4,9 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
 )
 
-func hitsHolder(p faultpart.Part) bool { return faultkind.HitsHolder(p.Kind) }
+func hitsHolder(p bench.FaultPart) bool { return bench.HitsHolder(p.Kind) }
 
 // HitsHolder reports whether a part of the fault itself acted on the holder of a lock.
 func HitsHolder(v *bench.Interval) bool { return slices.ContainsFunc(Own(v), hitsHolder) }
@@ -22,7 +20,7 @@ func HitsOnlyHolder(v *bench.Interval) bool {
 // Contenders returns the contenders that the fault itself is recorded to have acted on.
 func Contenders(v *bench.Interval) (names []string) {
 	for _, p := range v.Parts {
-		if p.Contender != "" && p.Origin != faultpart.Preparatory {
+		if p.Contender != "" && p.Origin != bench.OriginPreparatory {
 			names = union(names, []string{p.Contender})
 		}
 	}

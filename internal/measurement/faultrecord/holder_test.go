@@ -7,14 +7,13 @@ import (
 
 	"nines/bench"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
 )
 
 // An exported history has only the text of a fault.
 func TestDerivedPartsOfTheHolder(t *testing.T) {
-	for fault, want := range map[string]faultkind.Effect{
-		"crash(holder)": faultkind.Stopped, "kill(holder)": faultkind.Stopped, "pause(holder)": faultkind.Paused,
-		"isolate(holder)": faultkind.CutOff, "partition(holder | rest)": faultkind.CutOff,
+	for fault, want := range map[string]bench.FaultEffect{
+		"crash(holder)": bench.EffectStopped, "kill(holder)": bench.EffectStopped, "pause(holder)": bench.EffectPaused,
+		"isolate(holder)": bench.EffectCutOff, "partition(holder | rest)": bench.EffectCutOff,
 	} {
 		alone := bench.Interval{Fault: fault, Start: time.Second, HealFrom: 2 * time.Second, End: 2 * time.Second}
 		if !HitsOnlyHolder(&alone) || faultexpr.HasKind(fault, "crash", "kill", "pause", "isolate", "partition") {
@@ -27,10 +26,10 @@ func TestDerivedPartsOfTheHolder(t *testing.T) {
 		if len(parts) != 2 || !HitsHolder(&both) || HitsOnlyHolder(&both) {
 			t.Fatalf("%s: %+v", both.Fault, parts)
 		}
-		if p := parts[0]; p.ContenderEffect != want || p.Effect != faultkind.Unharmed || p.Nodes != nil || p.Class() != (faultkind.Class{}) {
+		if p := parts[0]; p.ContenderEffect != want || p.Effect != bench.EffectUnharmed || p.Nodes != nil || p.Class() != (bench.FaultClass{}) {
 			t.Errorf("%s: the holder's part is %+v", both.Fault, p)
 		}
-		if p := parts[1]; p.Effect != faultkind.Stopped || !slices.Equal(p.Nodes, both.Nodes) {
+		if p := parts[1]; p.Effect != bench.EffectStopped || !slices.Equal(p.Nodes, both.Nodes) {
 			t.Errorf("%s: the leader's part is %+v", both.Fault, p)
 		}
 	}

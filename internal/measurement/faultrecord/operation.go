@@ -4,14 +4,12 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // OfOperation divides the part that stands for a whole restart or replacement into the absences of its nodes. An
 // operation that took no node away remains one part, without an effect.
-func OfOperation(whole faultpart.Part, o *bench.Operation) (parts []faultpart.Part) {
+func OfOperation(whole bench.FaultPart, o *bench.Operation) (parts []bench.FaultPart) {
 	completed := o.Steps
 	if o.Unfinished != "" && len(completed) > 0 {
 		completed = completed[:len(completed)-1]
@@ -31,33 +29,33 @@ func OfOperation(whole faultpart.Part, o *bench.Operation) (parts []faultpart.Pa
 		}
 	}
 	if parts == nil {
-		whole.Nodes, whole.Effect = o.Nodes, faultkind.Unharmed
-		return []faultpart.Part{whole}
+		whole.Nodes, whole.Effect = o.Nodes, bench.EffectUnharmed
+		return []bench.FaultPart{whole}
 	}
 	return parts
 }
 
 // takesAway reports whether a step can begin a node's absence. A join does if it replaces the node in one change.
 func takesAway(s bench.OperationStep) bool {
-	return s.Action == recordvalues.StepStop || s.Action == recordvalues.StepRemove || s.Action == recordvalues.StepJoin
+	return s.Action == results.StepStop || s.Action == results.StepRemove || s.Action == results.StepJoin
 }
 
 // absence returns the part that begins with a step. A restarted node is back when it has caught up, or else when the
 // fault has been healed. An empty node is back only when it has caught up and is a full member.
-func absence(whole faultpart.Part, node string, first bench.OperationStep, begun, completed []bench.OperationStep) faultpart.Part {
+func absence(whole bench.FaultPart, node string, first bench.OperationStep, begun, completed []bench.OperationStep) bench.FaultPart {
 	p := whole
-	p.Nodes, p.Effect, p.From, p.Approximate = []string{node}, faultkind.Stopped, first.Start, false
-	last := recordvalues.StepCatchUp
-	if first.Action == recordvalues.StepRemove {
-		last = recordvalues.StepPromote
+	p.Nodes, p.Effect, p.From, p.Approximate = []string{node}, bench.EffectStopped, first.Start, false
+	last := results.StepCatchUp
+	if first.Action == results.StepRemove {
+		last = results.StepPromote
 	}
-	if first.Action != recordvalues.StepStop {
+	if first.Action != results.StepStop {
 		p.To, p.End = bench.Never, bench.Never
 	}
-	if s := stepOf(begun, recordvalues.StepStart, node); s != nil {
+	if s := stepOf(begun, results.StepStart, node); s != nil {
 		p.To = s.Start
 	}
-	if s := stepOf(completed, recordvalues.StepJoin, node); s != nil {
+	if s := stepOf(completed, results.StepJoin, node); s != nil {
 		p.To = s.End
 	}
 	if s := stepOf(completed, last, node); s != nil {

@@ -6,8 +6,6 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
 	"nines/internal/measurement/faultrecord"
 )
 
@@ -75,7 +73,7 @@ func newBuilder(nodes []string) *builder {
 	return b
 }
 
-func (b *builder) addFault(index int, f *bench.Interval, parts []faultpart.Part) {
+func (b *builder) addFault(index int, f *bench.Interval, parts []bench.FaultPart) {
 	if f.NA != "" {
 		return
 	}
@@ -89,21 +87,21 @@ func (b *builder) addFault(index int, f *bench.Interval, parts []faultpart.Part)
 	}
 }
 
-func (b *builder) addPart(fault int, p faultpart.Part) {
-	if p.Effect == faultkind.CutOff || p.Effect == faultkind.Unharmed {
+func (b *builder) addPart(fault int, p bench.FaultPart) {
+	if p.Effect == bench.EffectCutOff || p.Effect == bench.EffectUnharmed {
 		return
 	}
-	if p.Origin == faultpart.Preparatory {
+	if p.Origin == bench.OriginPreparatory {
 		fault = NoFault
 	}
 	// The steps of a restart or a replacement only bound a stop: a node may even be elected while its successor joins.
-	onlyEventsTell := faultkind.SignatureOf(p.Kind).Effect == faultkind.Unsteady
+	onlyEventsTell := bench.FaultSignatureOf(p.Kind).Effect == bench.EffectUnsteady
 	for _, node := range p.Nodes {
 		b.add(Degraded, node, Period{p.From, p.End})
 		switch {
-		case p.Effect == faultkind.Paused:
+		case p.Effect == bench.EffectPaused:
 			b.add(Paused, node, Period{p.From, p.To})
-		case p.Effect == faultkind.Stopped && !onlyEventsTell:
+		case p.Effect == bench.EffectStopped && !onlyEventsTell:
 			b.timeline.stops = append(b.timeline.stops, Stop{Period: Period{p.From, p.To}, Node: node, Fault: fault})
 		}
 	}

@@ -7,7 +7,7 @@
 //
 // The callers apply these policies, with the quorum.Rule that the system declares:
 //
-//   - The projection, through package faulteffect: a quorum needs running nodes with any path between them. What is
+//   - The projection, through [RemainderOf]: a quorum needs running nodes with any path between them. What is
 //     unknown counts for the system.
 //   - The tolerance table: a side is running nodes that exchange no message with the others.
 //   - Unnecessary elections: only nodes that are down justify an election. A pause is a stall.

@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/faultkind"
-	"nines/internal/base/faultpart"
 	"nines/internal/test/testenv"
 )
 
@@ -62,22 +60,22 @@ func (s *schedule) mark(c Condition, node string, from, to time.Duration) {
 }
 
 func (s *schedule) addFault(r *rand.Rand) {
-	effects := []faultkind.Effect{
-		faultkind.Stopped, faultkind.Paused, faultkind.Degraded, faultkind.Unsteady, faultkind.Unknown, faultkind.CutOff, faultkind.Unharmed,
+	effects := []bench.FaultEffect{
+		bench.EffectStopped, bench.EffectPaused, bench.EffectDegraded, bench.EffectUnsteady, bench.EffectUnknown, bench.EffectCutOff, bench.EffectUnharmed,
 	}
 	names := append(slices.Clone(s.Nodes), "spare")
 	var f bench.Interval
 	for range 1 + r.IntN(2) {
 		node, p := names[r.IntN(len(names))], drawPeriod(r)
-		part := faultpart.Part{Nodes: []string{node}, Effect: effects[r.IntN(len(effects))], From: p.From, To: p.To}
+		part := bench.FaultPart{Nodes: []string{node}, Effect: effects[r.IntN(len(effects))], From: p.From, To: p.To}
 		part.End = part.To + time.Duration(2*r.IntN(3))
 		f.Parts = append(f.Parts, part)
 		switch part.Effect {
-		case faultkind.CutOff, faultkind.Unharmed:
+		case bench.EffectCutOff, bench.EffectUnharmed:
 			continue
-		case faultkind.Stopped:
+		case bench.EffectStopped:
 			s.mark(Down, node, p.From, p.To)
-		case faultkind.Paused:
+		case bench.EffectPaused:
 			s.mark(Paused, node, p.From, p.To)
 		}
 		s.mark(Degraded, node, p.From, part.End)
@@ -248,8 +246,8 @@ func TestCliqueAndHubAgreeWithAllSubsets(t *testing.T) {
 
 func TestDuring(t *testing.T) {
 	n1 := []string{"n1"}
-	paused := func(from, to time.Duration, origin faultpart.Origin) faultpart.Part {
-		return faultpart.Part{Nodes: n1, Effect: faultkind.Paused, Origin: origin, From: from, To: to, End: to}
+	paused := func(from, to time.Duration, origin bench.FaultOrigin) bench.FaultPart {
+		return bench.FaultPart{Nodes: n1, Effect: bench.EffectPaused, Origin: origin, From: from, To: to, End: to}
 	}
 	for name, c := range map[string]struct {
 		fault bench.Interval
@@ -262,9 +260,9 @@ func TestDuring(t *testing.T) {
 		"never healed":        {bench.Interval{Fault: "kill(n1)", Nodes: n1, Down: n1}, "[[n2 n3]]"},
 		"an older partition":  {bench.Interval{Sides: [][]string{n1, {"n2", "n3"}}, HealFrom: 9}, "[[n1] [n2 n3]]"},
 		"not applicable":      {bench.Interval{NA: "no links", Sides: [][]string{n1, {"n2", "n3"}}, HealFrom: 9}, "[[n1 n2 n3]]"},
-		"a slow replacement":  {bench.Interval{Parts: []faultpart.Part{{Kind: "replace", Nodes: n1, Effect: faultkind.Stopped, To: 9}}, HealFrom: 9}, "[[n1 n2 n3]]"},
-		"healed in between":   {bench.Interval{Parts: []faultpart.Part{paused(1, 5, ""), paused(5, 9, "")}, HealFrom: 9}, "[[n1 n2 n3]]"},
-		"only in preparation": {bench.Interval{Parts: []faultpart.Part{paused(0, 9, faultpart.Preparatory)}, HealFrom: 9}, "[[n1 n2 n3]]"},
+		"a slow replacement":  {bench.Interval{Parts: []bench.FaultPart{{Kind: "replace", Nodes: n1, Effect: bench.EffectStopped, To: 9}}, HealFrom: 9}, "[[n1 n2 n3]]"},
+		"healed in between":   {bench.Interval{Parts: []bench.FaultPart{paused(1, 5, ""), paused(5, 9, "")}, HealFrom: 9}, "[[n1 n2 n3]]"},
+		"only in preparation": {bench.Interval{Parts: []bench.FaultPart{paused(0, 9, bench.OriginPreparatory)}, HealFrom: 9}, "[[n1 n2 n3]]"},
 	} {
 		c.fault.Start = 1
 		if got := fmt.Sprint(During(nodeNames(3), &c.fault).Sides()); got != c.want {
@@ -326,8 +324,8 @@ func BenchmarkTimeline(b *testing.B) {
 		for i := range faults {
 			at, node := time.Duration(i)*time.Second, r.Nodes[i%5:i%5+1]
 			cut := bench.Cut{From: at, To: at + time.Millisecond, Links: [][2]string{{node[0], r.Nodes[(i+1)%5]}}}
-			part := faultpart.Part{Nodes: node, Effect: faultkind.Stopped, From: at, To: cut.To, End: cut.To}
-			r.Faults = append(r.Faults, bench.Interval{Parts: []faultpart.Part{part}, Cuts: []bench.Cut{cut}})
+			part := bench.FaultPart{Nodes: node, Effect: bench.EffectStopped, From: at, To: cut.To, End: cut.To}
+			r.Faults = append(r.Faults, bench.Interval{Parts: []bench.FaultPart{part}, Cuts: []bench.Cut{cut}})
 		}
 		b.Run(fmt.Sprint("faults=", faults), func(b *testing.B) {
 			for b.Loop() {

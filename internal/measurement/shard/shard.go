@@ -42,7 +42,7 @@ type Mapper interface {
 	ShardMap() *Map
 }
 
-// MapOf returns the latest map of a cluster that is a [Mapper], and otherwise nil. For a client, use package clientfuncs.
+// MapOf returns the latest map of a cluster that is a [Mapper], and otherwise nil. For a client, use server.FuncsOf.
 func MapOf(v any) *Map {
 	if m, ok := v.(Mapper); ok {
 		return m.ShardMap()

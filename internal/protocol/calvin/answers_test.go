@@ -8,7 +8,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/protocol/twopcraft"
-	"nines/internal/run/declared/declaredtest"
+	"nines/internal/test/localtrial"
 )
 
 // transfers runs a trial in virtual time, in which no account can be overdrawn, and returns the measured requests.
@@ -16,7 +16,7 @@ func transfers(t *testing.T, system string, accounts int, fields string) []bench
 	t.Helper()
 	const format = "{systems: [%s], time: virtual, disk: {kind: memory, sync: 1ms}, timing: {heartbeat: 300ms}, probes: {rate: 0}, " +
 		"warmup: 2s, workload: {name: bank, accounts: %d, reads: 0, initial: 1000000}, %s}"
-	return declaredtest.Requests(t, fmt.Sprintf(format, system, accounts, fields), System(), twopcraft.System())
+	return localtrial.Requests(t, fmt.Sprintf(format, system, accounts, fields), System(), twopcraft.System())
 }
 
 // A request takes what the package comment derives, after a wait of up to one epoch.

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
+	"nines/adapters/commit/committest"
 	"nines/adapters/replica/step"
 	"nines/bench"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/raftshard/shardtest"
 )
 
 // The first three nodes are shard 0.
@@ -22,15 +22,15 @@ const (
 )
 
 const (
-	epochTicks    = shardtest.HeartbeatTicks
+	epochTicks    = committest.HeartbeatTicks
 	snapshotEvery = 20
 )
 
-type cluster struct{ *shardtest.Cluster }
+type cluster struct{ *committest.ShardCluster }
 
 // newCluster returns two shards, which n1 and n4 lead.
 func newCluster(t *testing.T) cluster {
-	c := cluster{shardtest.NewCluster(t, func(groups raftshard.Config) step.New {
+	c := cluster{committest.NewShardCluster(t, func(groups raftshard.Config) step.New {
 		return func(env step.Config) (step.Machine, error) {
 			env.Batch.SnapshotEvery = snapshotEvery
 			return newNode(config{Config: groups, epoch: epochTicks * env.Tick}, env)
@@ -61,7 +61,7 @@ func (c cluster) execute(member int, op bench.Op) step.Reply {
 }
 
 // deposit adds 1 to the key of each shard.
-func deposit() bench.Op { return shardtest.Transaction(bench.Add, 1, 0, 1) }
+func deposit() bench.Op { return committest.Transaction(bench.Add, 1, 0, 1) }
 
 // deposits submits one deposit per epoch to n1, and returns the replies.
 func (c cluster) deposits(count int) []step.Reply {
@@ -75,7 +75,7 @@ func (c cluster) deposits(count int) []step.Reply {
 func (c cluster) wantBalances(member int, want uint64) {
 	c.T.Helper()
 	for shard := range 2 {
-		if r := c.execute(member, shardtest.Read(shard)); r.Err != nil || r.Reply.Value != want {
+		if r := c.execute(member, committest.Read(shard)); r.Err != nil || r.Reply.Value != want {
 			c.T.Errorf("shard %d has %d, %v, want %d", shard, r.Reply.Value, r.Err, want)
 		}
 	}
@@ -94,8 +94,8 @@ func (n *node) retained() int {
 // Otherwise a later request could still enter the same epoch through the other sequencer, and be ordered first.
 func TestReplyWaitsForAllSequencers(t *testing.T) {
 	c := newCluster(t)
-	c.Held = shardtest.CutFromShard
-	c.Submit(n4, shardtest.Write(1, 7))
+	c.Held = committest.CutFromShard
+	c.Submit(n4, committest.Write(1, 7))
 	c.epochs(3)
 	c.WantNoReply()
 	c.Heal(n1, n4)
@@ -107,7 +107,7 @@ func TestReplyWaitsForAllSequencers(t *testing.T) {
 func TestAbortOnOneShardStopsTheOther(t *testing.T) {
 	c := newCluster(t)
 	op := deposit()
-	op.Txn.Micros[1] = overdraft(shardtest.KeyOf(1))
+	op.Txn.Micros[1] = overdraft(committest.KeyOf(1))
 	if err := c.execute(n1, op).Err; !errors.Is(err, bench.ErrAborted) {
 		t.Errorf("got %v, want an abort", err)
 	}
@@ -116,7 +116,7 @@ func TestAbortOnOneShardStopsTheOther(t *testing.T) {
 
 func TestInvalidOperationsAreRejected(t *testing.T) {
 	c := newCluster(t)
-	for _, op := range []bench.Op{shardtest.Transaction(bench.Scan, 1, 0), {Kind: bench.Write, Arg: 1}, {Kind: bench.Pop}} {
+	for _, op := range []bench.Op{committest.Transaction(bench.Scan, 1, 0), {Kind: bench.Write, Arg: 1}, {Kind: bench.Pop}} {
 		if err := c.execute(n1, op).Err; !errors.Is(err, bench.ErrRejected) {
 			t.Errorf("%+v: got %v, want a rejection", op, err)
 		}
@@ -206,7 +206,7 @@ func TestInputIsKeptUntilAMajorityHasSaved(t *testing.T) {
 	}
 	for range 2 * snapshotEvery {
 		for range snapshotEvery {
-			c.Submit(n1, shardtest.Write(1, 7))
+			c.Submit(n1, committest.Write(1, 7))
 		}
 		c.epochs(1)
 		saved := max(c.node(n5).peers.self().saved, c.node(n6).peers.self().saved)

@@ -6,12 +6,12 @@ import (
 	"testing"
 	"time"
 
+	"nines/adapters/commit/committest"
 	"nines/adapters/replica/sim"
 	"nines/adapters/replica/step"
 	"nines/analysis/txn"
 	"nines/bench"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/raftshard/shardtest"
 	"nines/internal/test/testenv"
 )
 
@@ -40,7 +40,7 @@ func overdraft(key uint64) bench.Micro {
 func simulate(t *testing.T, seed uint64, overtakes bool) (executed uint64, err error) {
 	rnd := rand.New(rand.NewPCG(seed, 9))
 	cfg := config{epoch: time.Duration(5+5*rnd.IntN(2)) * ms, overtakes: overtakes}
-	w := shardtest.RandomWorld(seed, func(groups raftshard.Config) step.New {
+	w := committest.ShardWorld(seed, func(groups raftshard.Config) step.New {
 		cfg.Config = groups
 		return cfg.newMachine
 	}, System().Failpoints)
@@ -55,7 +55,7 @@ func simulate(t *testing.T, seed uint64, overtakes bool) (executed uint64, err e
 			executed = s.Applied
 		}
 	}
-	_, err = shardtest.Check(t, w, txn.StrictSerializable)
+	_, err = committest.CheckShards(t, w, txn.StrictSerializable)
 	for _, a := range agreements {
 		if a.Violation() != "" {
 			err = errors.Join(err, errors.New(a.Violation()))

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"nines/adapters/commit"
+	"nines/adapters/commit/committest"
 	"nines/bench"
-	"nines/internal/protocol/raftshard/shardtest"
 )
 
 // scheduled returns shard 0 of two, after it has received the transactions as epoch 1.
@@ -51,7 +51,7 @@ func TestOnlyConflictsWait(t *testing.T) {
 	y := nextKey(x)
 	z := nextKey(y)
 	s := scheduled(
-		[]bench.Micro{read(x), add(x), read(y), add(shardtest.KeyOf(1))}, // waits for a verdict
+		[]bench.Micro{read(x), add(x), read(y), add(committest.KeyOf(1))}, // waits for a verdict
 		[]bench.Micro{read(x)},
 		[]bench.Micro{read(y)}, // shares the lock
 		[]bench.Micro{add(y)},

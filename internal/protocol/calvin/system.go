@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"time"
 
+	"nines/adapters/raft"
 	"nines/adapters/replica/step"
 	"nines/adapters/system"
 	"nines/internal/base/quantity"
-	"nines/internal/base/setting"
-	"nines/internal/protocol/raftcore"
 	"nines/internal/protocol/raftshard"
 )
 
@@ -48,7 +47,7 @@ func declare(name, about string, cfg config) system.System {
 		About:      about,
 		Qualifiers: []string{"keys known first"}, // no workload has a transaction whose keys depend on a read
 		Guarantees: system.Guarantees{Acknowledged: "a majority of the shard that sequenced it has it on disk"},
-		Failpoints: []string{pointDecided, raftcore.PointElected},
+		Failpoints: []string{pointDecided, raft.PointElected},
 		Configure:  cfg.configure,
 		Settings: []system.Setting{
 			{Name: "epoch", Default: "10ms", About: "Time for which a sequencer collects requests before it replicates them as one batch"},
@@ -57,7 +56,7 @@ func declare(name, about string, cfg config) system.System {
 }
 
 func (c config) configure(s *system.System, values map[string]string) error {
-	if err := errors.Join(setting.Parse(values, "epoch", &c.epoch, parseEpoch), c.Parse(values)); err != nil {
+	if err := errors.Join(system.ParseSetting(values, "epoch", &c.epoch, parseEpoch), c.Parse(values)); err != nil {
 		return err
 	}
 	c.Tick = tick

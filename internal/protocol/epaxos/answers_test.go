@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/run/declared/declaredtest"
+	"nines/internal/test/localtrial"
 )
 
 // inFiveRegions runs a trial in virtual time, and returns its requests after the warm-up.
@@ -15,7 +15,7 @@ func inFiveRegions(t *testing.T, fsync time.Duration, workload, fields string) [
 	t.Helper()
 	const format = "{systems: [epaxos], nodes: 5, links: 5-region, time: virtual, disk: {kind: memory, sync: %v}, probes: {rate: 0}, " +
 		"warmup: 1s, workload: {name: ycsb-a, keys: 2000, distribution: uniform, preload: off, %s}, %s}"
-	all := declaredtest.Requests(t, fmt.Sprintf(format, fsync, workload, fields), System())
+	all := localtrial.Requests(t, fmt.Sprintf(format, fsync, workload, fields), System())
 	return slices.DeleteFunc(all, func(s bench.Sample) bool { return s.Sent < 0 })
 }
 

@@ -5,7 +5,6 @@ import (
 
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
-	"nines/internal/protocol/connection"
 )
 
 type kind uint8
@@ -62,7 +61,7 @@ func (b batch) Appends() bool {
 }
 
 // Connection keeps all batches in order, so that a decision does not overtake its command.
-func (batch) Connection() uint8 { return connection.Entries }
+func (batch) Connection() uint8 { return replica.EntryConnection }
 
 // An outbox collects the messages for each node.
 type outbox []batch
@@ -117,9 +116,9 @@ type fetched struct{ snapshot []byte }
 // Connection keeps a snapshot from delaying commands.
 func (f *fetched) Connection() uint8 {
 	if f.snapshot != nil {
-		return connection.Snapshots
+		return replica.SnapshotConnection
 	}
-	return connection.Entries
+	return replica.EntryConnection
 }
 
 // reserved tells a node that its own reservation up to this index is on disk.

@@ -8,8 +8,8 @@ import (
 
 	"nines/adapters/commit"
 	"nines/adapters/kv"
+	"nines/adapters/twopc"
 	"nines/bench"
-	"nines/internal/protocol/twophase"
 )
 
 var (
@@ -137,7 +137,7 @@ func (a *attempt) prewrite(parts []prewrite) {
 	a.callAll(a.primary.shards, body, timeout, succeeded, func(st status) {
 		switch st {
 		case succeeded:
-			a.reached(twophase.Voted, a.primary)
+			a.reached(twopc.Voted, a.primary)
 			a.coordinator.getTimestamp(a.commit)
 		case timedOut:
 			a.abort(errPrewriteTimeout)
@@ -158,7 +158,7 @@ func (a *attempt) commit(fromOracle outcome) {
 	a.finish(a.primary.shards[:1], decision, a.callTicks(), func(st status) {
 		switch st {
 		case committed:
-			a.reached(twophase.Decided, a.primary)
+			a.reached(twopc.Decided, a.primary)
 			a.txn.succeed(a.found)
 			a.release(a.primary.shards[1:], decision)
 		case aborted:

@@ -3,9 +3,9 @@ package percolator
 import (
 	"testing"
 
+	"nines/adapters/commit/committest"
 	"nines/bench"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/raftshard/shardtest"
 )
 
 func TestReadWaitsForTheLockOfACommittedTransaction(t *testing.T) {
@@ -31,8 +31,8 @@ func TestReadIgnoresALockThatIsNewerThanItsSnapshot(t *testing.T) {
 func TestConflictIsRetriedOnANewSnapshot(t *testing.T) {
 	c := newCluster(t)
 	c.Held = requests[*prewrite]
-	c.Submit(n1, shardtest.Transaction(bench.Add, 10, 0, 1))
-	c.Execute(n4, shardtest.Write(1, 5))
+	c.Submit(n1, committest.Transaction(bench.Add, 10, 0, 1))
+	c.Execute(n4, committest.Write(1, 5))
 	c.Heal(n1, n4)
 	c.wantRead(1, 5)
 	c.WantValue(n1, 0, 11)
@@ -53,7 +53,7 @@ func TestRequestsBehindAStuckLockAreForgotten(t *testing.T) {
 	c := newCluster(t)
 	c.Held = requests[*finish]
 	c.Execute(n1, writeBoth(2))
-	c.Submit(n4, shardtest.Read(1))
+	c.Submit(n4, committest.Read(1))
 	c.Run((raftshard.CallTimeout+1)*election, n4)
 	c.wantError(bench.ErrRejected)
 	if running := c.replicas[n4].leader.server.running; len(running) > 0 {
@@ -90,9 +90,9 @@ func TestRollbackRecordStopsALatePrewrite(t *testing.T) {
 // A timestamp from n1 would be below the write, and shard 1 would serve the old version.
 func TestDeposedOracleIssuesNoTimestamp(t *testing.T) {
 	c := newCluster(t)
-	c.Held = shardtest.CutFromShard
+	c.Held = committest.CutFromShard
 	c.Elect(n2)
-	c.Execute(n4, shardtest.Write(1, 2))
+	c.Execute(n4, committest.Write(1, 2))
 	c.WantLeader(n1)
 	oracle := c.replicas[n1].leader.server
 	before := oracle.next
@@ -120,7 +120,7 @@ func TestTransactionWaitsForTheOraclesFailover(t *testing.T) {
 
 func TestInvalidOperationIsRejected(t *testing.T) {
 	c := newCluster(t)
-	for _, op := range []bench.Op{shardtest.Transaction(bench.Scan, 1, 0), shardtest.Write(0, bench.IdleValue), {Kind: bench.Pop}} {
+	for _, op := range []bench.Op{committest.Transaction(bench.Scan, 1, 0), committest.Write(0, bench.IdleValue), {Kind: bench.Pop}} {
 		c.Submit(n1, op)
 		c.wantError(bench.ErrRejected)
 	}

@@ -9,7 +9,6 @@ import (
 	"nines/adapters/replica/sim"
 	"nines/bench"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/raftshard/shardtest"
 )
 
 // holdVoted stops a transaction of n4 between its prewrites and its commit timestamp.
@@ -112,7 +111,7 @@ type transfers struct {
 
 func (s *transfers) Next(op *bench.Op) bool {
 	s.next++
-	*op = shardtest.Transaction(bench.Add, s.next, 0, 1)
+	*op = committest.Transaction(bench.Add, s.next, 0, 1)
 	for i, key := range s.keys {
 		op.Txn.Micros[i].Key = key
 	}

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"testing"
 
+	"nines/adapters/commit/committest"
 	"nines/adapters/replica/step"
 	"nines/bench"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/raftshard/shardtest"
 )
 
 // The nodes of a cluster. At first, n1 leads shard 0 and is the oracle, and n4 leads shard 1.
@@ -20,8 +20,8 @@ const (
 )
 
 const (
-	heartbeat = shardtest.HeartbeatTicks
-	election  = shardtest.ElectionTicks
+	heartbeat = committest.HeartbeatTicks
+	election  = committest.ElectionTicks
 )
 
 // A variant creates machines, and keeps the last replica of each node.
@@ -42,7 +42,7 @@ func (v *variant) machines(groups raftshard.Config) step.New {
 }
 
 type cluster struct {
-	*shardtest.Cluster
+	*committest.ShardCluster
 	variant
 }
 
@@ -50,15 +50,15 @@ type cluster struct {
 func newCluster(t *testing.T) *cluster {
 	t.Helper()
 	c := new(cluster)
-	c.Cluster = shardtest.NewCluster(t, c.machines)
+	c.ShardCluster = committest.NewShardCluster(t, c.machines)
 	c.Execute(n1, writeBoth(1))
 	c.Run(heartbeat, n1, n4)
 	return c
 }
 
-func writeBoth(value uint64) bench.Op { return shardtest.Transaction(bench.Write, value, 0, 1) }
+func writeBoth(value uint64) bench.Op { return committest.Transaction(bench.Write, value, 0, 1) }
 
-func readBoth() bench.Op { return shardtest.Transaction(bench.Read, 0, 0, 1) }
+func readBoth() bench.Op { return committest.Transaction(bench.Read, 0, 0, 1) }
 
 // requests selects the requests of one type between shards.
 func requests[T payload](_, _ int, body any) bool {
@@ -112,6 +112,6 @@ func (c *cluster) overwrite(value uint64, running ...int) {
 	c.T.Helper()
 	for range 4 {
 		c.Run(election, running...)
-		c.Execute(n1, shardtest.Write(0, value))
+		c.Execute(n1, committest.Write(0, value))
 	}
 }

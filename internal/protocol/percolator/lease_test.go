@@ -3,10 +3,10 @@ package percolator
 import (
 	"testing"
 
+	"nines/adapters/commit/committest"
 	"nines/adapters/replica/sim"
 	"nines/adapters/replica/step"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/raftshard/shardtest"
 )
 
 // newLeasedShard returns one shard in which n1 has a lease, and the key has the value 1.
@@ -24,10 +24,10 @@ func newLeasedShard(t *testing.T) *cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Cluster = &shardtest.Cluster{Cluster: simulated, T: t}
+	c.ShardCluster = &committest.ShardCluster{Cluster: simulated, T: t}
 	c.Run(election, n3)
 	c.Elect(n1)
-	c.Execute(n1, shardtest.Write(0, 1))
+	c.Execute(n1, committest.Write(0, 1))
 	return c
 }
 
@@ -37,7 +37,7 @@ func TestLeaseExpiresBeforeAnElection(t *testing.T) {
 	c.Run(election/2, n1)
 	c.WantValue(n1, 0, 1)
 	c.Run(election*3/10, n1)
-	c.Submit(n1, shardtest.Read(0))
+	c.Submit(n1, committest.Read(0))
 	c.WantNoReply()
 }
 
@@ -63,7 +63,7 @@ func TestLeadershipTransferRevokesTheLease(t *testing.T) {
 	c.Run(2*election, n1) // it gives up the transfer, whose message is still in flight
 	c.Held = func(_, to int, _ any) bool { return to == n1 }
 	c.Settle()
-	c.Execute(n2, shardtest.Write(0, 2))
-	c.Submit(n1, shardtest.Read(0))
+	c.Execute(n2, committest.Write(0, 2))
+	c.Submit(n1, committest.Read(0))
 	c.WantNoReply()
 }

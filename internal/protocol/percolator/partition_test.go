@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/run/declared/declaredtest"
+	"nines/internal/test/localtrial"
 )
 
 // The leaders are n1, n4 and n7, and all clients are at n5, which reaches all of them.
@@ -19,7 +19,7 @@ func TestWritesSurviveBrokenLinksToTheOracle(t *testing.T) {
 		"partition(n1 | {n7, n8, n9}) + partition(n7 | {n2, n3})",
 	} {
 		good := 0
-		for _, s := range declaredtest.Requests(t, fmt.Sprintf(format, fault), System()) {
+		for _, s := range localtrial.Requests(t, fmt.Sprintf(format, fault), System()) {
 			during := s.Due >= 2*time.Second && s.Due < 3*time.Second
 			if during && s.Outcome == bench.OK && s.Done-s.Due < 50*time.Millisecond {
 				good++

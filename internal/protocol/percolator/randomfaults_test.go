@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
+	"nines/adapters/commit/committest"
 	"nines/adapters/replica/sim"
 	"nines/analysis/txn"
-	"nines/internal/protocol/raftshard/shardtest"
 	"nines/internal/test/testenv"
 )
 
@@ -20,11 +20,11 @@ func TestRandomFaults(t *testing.T) {
 			total := 0
 			for seed := range testenv.ConsecutiveSeeds(seeds) {
 				v := variant{lease: lease}
-				w := shardtest.RandomWorld(seed, v.machines, points())
+				w := committest.ShardWorld(seed, v.machines, points())
 				if seed%3 == 0 { // few transactions reach a failpoint during a storm
 					w.Storm = sim.Storm{For: w.Storm.For}
 				}
-				voted, err := shardtest.Check(t, w, txn.SnapshotIsolation)
+				voted, err := committest.CheckShards(t, w, txn.SnapshotIsolation)
 				if err == nil {
 					err = v.checkStores()
 				}
@@ -60,7 +60,7 @@ func (v *variant) checkStores() error {
 // anomalies returns what the checker finds in runs without faults.
 func anomalies(t *testing.T, v variant, level txn.Level) (names []string) {
 	for seed := range uint64(10) {
-		w := shardtest.RandomWorld(seed, v.machines, points())
+		w := committest.ShardWorld(seed, v.machines, points())
 		w.Storm = sim.Storm{}
 		w.Network = sim.Network{}
 		w.Faults = nil

@@ -1,6 +1,6 @@
 package percolator
 
-import "nines/internal/protocol/raftcore"
+import "nines/adapters/raft"
 
 const (
 	oracleShard = 0
@@ -17,7 +17,7 @@ type reads struct {
 }
 
 type readBatch struct {
-	barrier  raftcore.Barrier
+	barrier  raft.Barrier
 	requests []*request
 }
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"nines/adapters/kv"
+	"nines/adapters/twopc"
 	"nines/bench"
-	"nines/internal/protocol/twophase"
 )
 
 // A server executes the requests to its shard. This file has those that write.
@@ -120,7 +120,7 @@ func (s *server) applied(r result, released *lock) {
 			delete(s.latches, w.Key)
 		}
 		if r.status == succeeded {
-			s.reached(twophase.Prepared, p)
+			s.reached(twopc.Prepared, p)
 		} else {
 			s.unblock(p.start)
 		}

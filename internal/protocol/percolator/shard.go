@@ -1,10 +1,10 @@
 package percolator
 
 import (
+	"nines/adapters/raft"
 	"nines/adapters/replica/step"
-	"nines/internal/protocol/raftcore"
+	"nines/adapters/twopc"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/twophase"
 )
 
 type config struct {
@@ -14,7 +14,7 @@ type config struct {
 
 // points returns the failpoints. A successful prewrite is a vote, and the commit on the primary is the decision.
 func points() []string {
-	return []string{twophase.Prepared, twophase.Voted, twophase.Decided, raftcore.PointElected}
+	return []string{twopc.Prepared, twopc.Voted, twopc.Decided, raft.PointElected}
 }
 
 func (c config) newNode(env step.Config) (step.Machine, error) {

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
+	"nines/adapters/raft"
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
-	"nines/internal/base/setting"
-	"nines/internal/protocol/raftcore"
+	"nines/adapters/system"
 )
 
 // DefaultShards is the number of shards in a cluster of the default size.
@@ -17,7 +17,7 @@ const DefaultShards = 3
 // Config holds the settings of the Raft groups.
 type Config struct {
 	Replicas int // consecutive nodes that form a shard
-	Raft     raftcore.Config
+	Raft     raft.Config
 	// AnyCoordinator lets a shard coordinate calls that have none of their keys there.
 	AnyCoordinator bool
 	// Tick, unless it is 0, replaces the default duration of a tick; see [step.Tick].
@@ -26,15 +26,15 @@ type Config struct {
 
 // DefaultConfig returns three replicas, with Raft configured as databases run it.
 func DefaultConfig() Config {
-	return Config{Replicas: 3, Raft: raftcore.Config{PreVote: true, CheckQuorum: true}}
+	return Config{Replicas: 3, Raft: raft.Config{PreVote: true, CheckQuorum: true}}
 }
 
 // Parse reads the values of the settings that [Declare] lists.
 func (c *Config) Parse(values map[string]string) error {
 	return errors.Join(
-		setting.Parse(values, "replicas", &c.Replicas, setting.Count),
-		setting.Parse(values, "prevote", &c.Raft.PreVote, setting.Bool),
-		setting.Parse(values, "checkquorum", &c.Raft.CheckQuorum, setting.Bool),
+		system.ParseSetting(values, "replicas", &c.Replicas, system.ParseCount),
+		system.ParseSetting(values, "prevote", &c.Raft.PreVote, system.ParseBool),
+		system.ParseSetting(values, "checkquorum", &c.Raft.CheckQuorum, system.ParseBool),
 	)
 }
 

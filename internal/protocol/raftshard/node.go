@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 
+	"nines/adapters/raft"
 	"nines/adapters/replica/step"
 	"nines/bench"
-	"nines/internal/protocol/raftcore"
 )
 
 // A Node is one replica of one shard. It implements [step.Machine].
@@ -17,7 +17,7 @@ type Node struct {
 	shard    int      // the one that this node belongs to
 	now      int      // ticks since the start
 
-	log    *raftcore.Log
+	log    *raft.Log
 	state  *shardState
 	router router
 	relays []relaySource // by shard
@@ -59,7 +59,7 @@ func NewNode(cfg Config, env step.Config, open func(*Node) (Protocol, error)) (*
 	inGroup := env
 	inGroup.Self = env.Self % n.replicas
 	inGroup.Members = env.Members[n.firstOf(n.shard):n.firstOf(n.shard+1)]
-	n.log, err = raftcore.NewLog(cfg.Raft, inGroup, n.state)
+	n.log, err = raft.NewLog(cfg.Raft, inGroup, n.state)
 	return n, err
 }
 

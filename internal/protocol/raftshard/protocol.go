@@ -1,9 +1,9 @@
 package raftshard
 
 import (
+	"nines/adapters/raft"
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
-	"nines/internal/protocol/raftcore"
 )
 
 // A Protocol is one replica of the state of a shard.
@@ -47,7 +47,7 @@ func (n *Node) Shard() int { return n.shard }
 func (n *Node) Shards() []string { return n.shards }
 
 // Log returns the Raft log of the node's shard.
-func (n *Node) Log() *raftcore.Log { return n.log }
+func (n *Node) Log() *raft.Log { return n.log }
 
 // Out returns the output of the current step, for events and failpoints.
 func (n *Node) Out() *step.Output { return n.out }

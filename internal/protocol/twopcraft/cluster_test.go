@@ -3,9 +3,9 @@ package twopcraft
 import (
 	"testing"
 
+	"nines/adapters/commit/committest"
 	"nines/adapters/replica/step"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/raftshard/shardtest"
 )
 
 // The nodes of a cluster. The first three are shard 0.
@@ -17,9 +17,9 @@ const (
 	n5
 )
 
-type cluster struct{ *shardtest.Cluster }
+type cluster struct{ *committest.ShardCluster }
 
 func newCluster(t *testing.T) *cluster {
 	t.Helper()
-	return &cluster{shardtest.NewCluster(t, func(groups raftshard.Config) step.New { return New(Config{Config: groups}) })}
+	return &cluster{committest.NewShardCluster(t, func(groups raftshard.Config) step.New { return New(Config{Config: groups}) })}
 }

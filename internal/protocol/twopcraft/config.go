@@ -2,10 +2,10 @@ package twopcraft
 
 import (
 	"nines/adapters/commit"
+	"nines/adapters/raft"
 	"nines/adapters/replica/step"
-	"nines/internal/protocol/raftcore"
+	"nines/adapters/twopc"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/twophase"
 )
 
 // Config holds the protocol's settings.
@@ -19,20 +19,20 @@ func DefaultConfig() Config { return Config{Config: raftshard.DefaultConfig()} }
 
 // Points returns the protocol points at which faults can be injected.
 func Points() []string {
-	return []string{twophase.Prepared, twophase.Voted, twophase.Decided, raftcore.PointElected}
+	return []string{twopc.Prepared, twopc.Voted, twopc.Decided, raft.PointElected}
 }
 
 // New returns a constructor for the machines of a cluster.
 func New(cfg Config) step.New { return cfg.machines(cfg.protocol().Rules) }
 
-// AbortsFromMemory is like New, with the bug of [twophase.Config.AbortsFromMemory].
+// AbortsFromMemory is like New, with the bug of [twopc.Variant.AbortsFromMemory].
 func AbortsFromMemory(cfg Config) step.New { return cfg.machines(cfg.protocol().AbortsFromMemory) }
 
-// VotesEarly is like New, with the bug of [twophase.Config.VotesEarly].
+// VotesEarly is like New, with the bug of [twopc.Variant.VotesEarly].
 func VotesEarly(cfg Config) step.New { return cfg.machines(cfg.protocol().VotesEarly) }
 
-func (c Config) protocol() twophase.Config {
-	return twophase.Config{PresumeAbort: true, Replicated: true, Parallel: c.Parallel}
+func (c Config) protocol() twopc.Variant {
+	return twopc.Variant{PresumeAbort: true, Replicated: true, Parallel: c.Parallel}
 }
 
 func (c Config) machines(rules func(*commit.Node) commit.Rules) step.New {

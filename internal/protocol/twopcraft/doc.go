@@ -1,5 +1,5 @@
 // Package twopcraft implements two-phase commit over shards that are Raft groups, as in Spanner (Corbett and others,
-// OSDI 2012, section 4.2.1). It only connects the rules of package twophase, the locks and records of package commit,
+// OSDI 2012, section 4.2.1). It only connects the rules of package twopc, the locks and records of package commit,
 // and the Raft groups of package raftshard.
 //
 // # Replication

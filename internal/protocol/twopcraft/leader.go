@@ -5,12 +5,12 @@ import (
 
 	"nines/adapters/commit"
 	"nines/adapters/disk"
+	"nines/adapters/raft"
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
+	"nines/adapters/twopc"
 	"nines/bench"
-	"nines/internal/protocol/raftcore"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/twophase"
 )
 
 // A leader drives the commit protocol of its shard for one term, with the Raft log in place of a disk.
@@ -27,7 +27,7 @@ type leader struct {
 
 // withheld is output of the protocol that counts only once a barrier has passed.
 type withheld struct {
-	barrier  raftcore.Barrier
+	barrier  raft.Barrier
 	messages []step.Message
 	events   []bench.Event
 }
@@ -108,7 +108,7 @@ func (l *leader) send(m step.Message) {
 	switch {
 	case m.Peer == n.Shard():
 		l.inbox = append(l.inbox, m)
-	case twophase.IsInquiry(m.Body): // the decision is overdue, so the known leader may be the wrong one
+	case twopc.IsInquiry(m.Body): // the decision is overdue, so the known leader may be the wrong one
 		n.SendToAnyLeader(m.Peer, m.Body, m.Size)
 	default:
 		n.SendToLeader(m.Peer, m.Body, m.Size)

@@ -3,18 +3,18 @@ package twopcraft
 import (
 	"testing"
 
+	"nines/adapters/commit/committest"
 	"nines/adapters/replica/sim"
 	"nines/adapters/replica/step"
 	"nines/bench"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/raftshard/shardtest"
 )
 
 func TestWriteWaitsForAMajority(t *testing.T) {
 	c := newCluster(t)
-	c.Held = shardtest.CutFromShard
-	c.Submit(n1, shardtest.Write(0, 7))
-	c.Run(shardtest.ElectionTicks, n1)
+	c.Held = committest.CutFromShard
+	c.Submit(n1, committest.Write(0, 7))
+	c.Run(committest.ElectionTicks, n1)
 	c.WantNoReply()
 	c.Heal(n1)
 	if err := c.Reply().Err; err != nil {
@@ -25,7 +25,7 @@ func TestWriteWaitsForAMajority(t *testing.T) {
 
 func TestReadNeedsNoFsync(t *testing.T) {
 	c := newCluster(t)
-	c.Execute(n1, shardtest.Write(0, 7))
+	c.Execute(n1, committest.Write(0, 7))
 	before := c.Cost().Syncs
 	c.WantValue(n1, 0, 7)
 	if fsyncs := c.Cost().Syncs - before; fsyncs != 0 {
@@ -36,20 +36,20 @@ func TestReadNeedsNoFsync(t *testing.T) {
 // replaceN1 makes n2 the leader of shard 0, without n1 learning of it.
 func (c *cluster) replaceN1() {
 	c.T.Helper()
-	c.Held = shardtest.CutFromShard
+	c.Held = committest.CutFromShard
 	c.Elect(n2)
 	c.WantLeader(n1)
 }
 
 func TestDeposedLeaderServesNoStaleRead(t *testing.T) {
 	c := newCluster(t)
-	c.Execute(n1, shardtest.Write(0, 7))
+	c.Execute(n1, committest.Write(0, 7))
 	c.WantValue(n1, 0, 7) // this confirmation must not serve a later read
 	c.replaceN1()
-	c.Execute(n2, shardtest.Write(0, 8))
+	c.Execute(n2, committest.Write(0, 8))
 
-	c.Submit(n1, shardtest.Read(0))
-	c.Run(shardtest.ElectionTicks, n1)
+	c.Submit(n1, committest.Read(0))
+	c.Run(committest.ElectionTicks, n1)
 	c.WantNoReply()
 	c.Heal(n2)
 	if r := c.Reply(); r.Err != nil || r.Reply.Value != 8 {
@@ -60,8 +60,8 @@ func TestDeposedLeaderServesNoStaleRead(t *testing.T) {
 func TestDeposedLeaderCommitsNoReadOnlyTransaction(t *testing.T) {
 	c := newCluster(t)
 	c.replaceN1()
-	c.Execute(n2, shardtest.Write(0, 8))
-	c.Submit(n1, shardtest.Transaction(bench.Read, 0, 0))
+	c.Execute(n2, committest.Write(0, 8))
+	c.Submit(n1, committest.Transaction(bench.Read, 0, 0))
 	c.WantNoReply()
 }
 
@@ -71,10 +71,10 @@ func TestDeposedLeaderDoesNotAbortItsSuccessorsTransaction(t *testing.T) {
 	c.replaceN1()
 	c.Held = func(from, to int, body any) bool {
 		prepared := c.Status(n4).InDoubt > 0
-		return shardtest.CutFromShard(from, to, body) || from == n2 && to == n4 && prepared
+		return committest.CutFromShard(from, to, body) || from == n2 && to == n4 && prepared
 	}
-	c.Execute(n2, shardtest.Transaction(bench.Write, 7, 0, 1))
-	c.Run(shardtest.ElectionTicks, n1, n4)
+	c.Execute(n2, committest.Transaction(bench.Write, 7, 0, 1))
+	c.Run(committest.ElectionTicks, n1, n4)
 	if c.Status(n4).InDoubt != 1 {
 		t.Error("the participant decided without its coordinator")
 	}
@@ -88,7 +88,7 @@ func TestPrepareDoesNotDefeatALeadershipTransfer(t *testing.T) {
 	c := newCluster(t)
 	c.Held = func(from, to int, _ any) bool { return from == n4 && to == n5 }
 	c.Do(&sim.Action{Kind: sim.Deliver, Node: n4, Message: step.Message{Peer: n4, Body: raftshard.TransferRequest{To: n5}}})
-	c.Submit(n1, shardtest.Transaction(bench.Write, 7, 0, 1))
+	c.Submit(n1, committest.Transaction(bench.Write, 7, 0, 1))
 	c.Heal()
 	c.WantLeader(n5)
 }

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"testing"
 
+	"nines/adapters/commit/committest"
 	"nines/adapters/replica/step"
 	"nines/analysis/txn"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/raftshard/shardtest"
 	"nines/internal/test/testenv"
 )
 
@@ -19,7 +19,7 @@ func TestRandomFaults(t *testing.T) {
 			seeds := testenv.Seeds(60, 400)
 			total := 0
 			for seed := range testenv.ConsecutiveSeeds(seeds) {
-				voted, err := shardtest.Check(t, shardtest.RandomWorld(seed, machines, Points()), txn.StrictSerializable)
+				voted, err := committest.CheckShards(t, committest.ShardWorld(seed, machines, Points()), txn.StrictSerializable)
 				if err != nil {
 					t.Errorf("seed %d: %v", seed, err)
 				}

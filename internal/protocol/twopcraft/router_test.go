@@ -4,9 +4,9 @@ import (
 	"errors"
 	"testing"
 
+	"nines/adapters/commit/committest"
 	"nines/bench"
 	"nines/internal/protocol/raftshard"
-	"nines/internal/protocol/raftshard/shardtest"
 )
 
 // In these tests, the client's node is n5 and the key is in the other shard. The checkers rely on a rejected
@@ -15,13 +15,13 @@ import (
 // forEachWrite runs a test with each kind of operation that changes the value of shard 0 from 6 to 7.
 func forEachWrite(t *testing.T, test func(*cluster, bench.Op)) {
 	for _, op := range []bench.Op{
-		shardtest.Write(0, 7),
-		{Kind: bench.CAS, Key: shardtest.KeyOf(0), Expect: 6, Arg: 7, Size: shardtest.ValueSize},
-		shardtest.Transaction(bench.Write, 7, 0),
+		committest.Write(0, 7),
+		{Kind: bench.CAS, Key: committest.KeyOf(0), Expect: 6, Arg: 7, Size: committest.ValueSize},
+		committest.Transaction(bench.Write, 7, 0),
 	} {
 		t.Run(op.Kind.String(), func(t *testing.T) {
 			c := newCluster(t)
-			c.Execute(n1, shardtest.Write(0, 6))
+			c.Execute(n1, committest.Write(0, 6))
 			test(c, op)
 		})
 	}
@@ -35,9 +35,9 @@ func responsesOfN1(from, _ int, body any) bool {
 // timeOut returns the error of the pending call of n5, which must come neither before nor after the router's timeout.
 func (c *cluster) timeOut() error {
 	c.T.Helper()
-	c.Run(raftshard.CallTimeout*shardtest.ElectionTicks-shardtest.HeartbeatTicks, n1, n5)
+	c.Run(raftshard.CallTimeout*committest.ElectionTicks-committest.HeartbeatTicks, n1, n5)
 	c.WantNoReply()
-	c.Run(shardtest.HeartbeatTicks, n1, n5)
+	c.Run(committest.HeartbeatTicks, n1, n5)
 	return c.Reply().Err
 }
 
@@ -69,10 +69,10 @@ func TestWriteToAReplacedLeaderHasAnUnknownOutcome(t *testing.T) {
 		c.Held = responsesOfN1
 		c.Submit(n5, op)
 		c.WantValue(n1, 0, 7)
-		c.Execute(n1, shardtest.Write(0, 6)) // a second execution would change this
+		c.Execute(n1, committest.Write(0, 6)) // a second execution would change this
 		c.Elect(n2)
 		c.WantNoReply() // the response of n1 may still arrive
-		c.Run(shardtest.HeartbeatTicks, n2, n5)
+		c.Run(committest.HeartbeatTicks, n2, n5)
 		c.wantUnknown(c.Reply().Err)
 		c.WantValue(n2, 0, 6)
 	})
@@ -81,7 +81,7 @@ func TestWriteToAReplacedLeaderHasAnUnknownOutcome(t *testing.T) {
 func TestWriteThatWasNeverSentIsRejected(t *testing.T) {
 	forEachWrite(t, func(c *cluster, op bench.Op) {
 		c.Held = func(from, to int, _ any) bool { return from == n1 && to == n5 }
-		c.Run(3*shardtest.HeartbeatTicks, n5) // it misses the announcements of n1
+		c.Run(3*committest.HeartbeatTicks, n5) // it misses the announcements of n1
 		c.Submit(n5, op)
 		c.wantRejected(c.timeOut())
 		c.Heal(n1)
@@ -92,6 +92,6 @@ func TestWriteThatWasNeverSentIsRejected(t *testing.T) {
 func TestReadWithoutAResponseIsRejected(t *testing.T) {
 	c := newCluster(t)
 	c.Held = responsesOfN1
-	c.Submit(n5, shardtest.Read(0))
+	c.Submit(n5, committest.Read(0))
 	c.wantRejected(c.timeOut())
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"nines/adapters/system"
-	"nines/internal/base/setting"
 	"nines/internal/protocol/raftshard"
 )
 
@@ -27,7 +26,7 @@ func System() system.System {
 func configure(s *system.System, values map[string]string) error {
 	var cfg Config
 	if err := errors.Join(
-		setting.Parse(values, "parallel", &cfg.Parallel, setting.Bool),
+		system.ParseSetting(values, "parallel", &cfg.Parallel, system.ParseBool),
 		cfg.Parse(values),
 	); err != nil {
 		return err

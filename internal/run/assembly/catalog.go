@@ -7,8 +7,8 @@ import (
 	"nines/adapters"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/internal/run/setup"
+	"nines/results"
 )
 
 // Catalog returns the systems, hosts, workloads and other names that a scenario can use, with their
@@ -59,7 +59,7 @@ func systemEntry(s adapters.System) scenario.SystemEntry {
 	checkFault := e.CheckFault
 	e.CheckFault = func(settings map[string]string, nodes int, f chaos.Fault) error {
 		if s.FileText() != nil && s.Caps.Lacks(f.Needs())&chaos.CanMember != 0 {
-			return recordvalues.ErrNoReplaceSection
+			return results.ErrNoReplaceSection
 		}
 		return checkFault(settings, nodes, f)
 	}

@@ -11,7 +11,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/scenario"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // The causes that docs/protocols.md gives: whether a system settles under a lasting fault, and the settings that decide
@@ -94,10 +94,10 @@ func TestDeparturesAreDocumented(t *testing.T) {
 	_, section, _ := strings.Cut(string(page), "\n## Departures from the libraries' defaults\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	for _, system := range []string{"etcdraft", "hashiraft"} {
-		var documented []recordvalues.Departure
+		var documented []results.Departure
 		row := regexp.MustCompile("(?m)^\\| `" + system + "` \\| `(\\w+)` \\| (\\S+) \\| (\\S+) \\|")
 		for _, cells := range row.FindAllStringSubmatch(section, -1) {
-			documented = append(documented, recordvalues.Departure{Option: cells[1], Value: cells[2], Default: cells[3]})
+			documented = append(documented, results.Departure{Option: cells[1], Value: cells[2], Default: cells[3]})
 		}
 		s, err := parseWithDefaults(system)
 		if err != nil {
@@ -115,7 +115,7 @@ func TestDeparturesAreDocumented(t *testing.T) {
 
 func TestDeparturesFollowTheScenario(t *testing.T) {
 	got := specOf(t, "{system: hashiraft, leader-lease: 150ms, pipeline: 16}", "batch: {max_entries: 8}").Facts().Departures
-	for _, want := range []recordvalues.Departure{
+	for _, want := range []results.Departure{
 		{Option: "LeaderLeaseTimeout", Value: "150ms", Default: "500ms"},
 		{Option: "ElectionTimeout", Value: "200ms", Default: "1s"},
 		{Option: "MaxRPCsInFlight", Value: "16", Default: "2"},

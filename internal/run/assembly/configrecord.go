@@ -11,8 +11,8 @@ import (
 	"unicode/utf8"
 
 	"nines/adapters/host"
+	"nines/internal/base/humanize"
 	"nines/internal/base/redact"
-	"nines/internal/base/shellword"
 )
 
 // recorder returns the function that records the effective configuration of a node below the
@@ -49,8 +49,8 @@ func commandLine(p host.Process, secrets *redact.Secrets) string {
 	var words []string
 	for _, variable := range secrets.Args(p.Env) {
 		name, value, _ := strings.Cut(variable, "=")
-		words = append(words, name+"="+shellword.Quote(value)) // a shell takes a quoted name for a command
+		words = append(words, name+"="+humanize.ShellWord(value)) // a shell takes a quoted name for a command
 	}
-	command := shellword.Join(secrets.Args(slices.Concat(p.Wrapper, p.Argv, p.Bootstrap))...)
+	command := humanize.ShellWords(secrets.Args(slices.Concat(p.Wrapper, p.Argv, p.Bootstrap))...)
 	return strings.Join(append(words, command), " ")
 }

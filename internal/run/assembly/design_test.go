@@ -5,11 +5,11 @@ import (
 
 	"nines/bench/scenario"
 	"nines/internal/base/quorum"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 func TestSystemsDeclareTheirDesign(t *testing.T) {
-	for system, want := range map[string]recordvalues.Design{
+	for system, want := range map[string]results.Design{
 		"2pc":                    {Quorum: quorum.All()},
 		"3pc":                    {Synchronous: true, Quorum: quorum.All()},
 		"2pc-raft":               {Quorum: quorum.Of(2)},

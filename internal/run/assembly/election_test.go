@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/bench/scenario"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 func TestElectionIgnoresThePolicy(t *testing.T) {
@@ -23,8 +23,8 @@ func TestElectionIgnoresThePolicy(t *testing.T) {
 		t.Fatal(err)
 	}
 	f := x.Facts()
-	isCondition := slices.ContainsFunc(f.Scenario.Changed, func(c recordvalues.ChangedField) bool { return c.Path == "load.policy" })
-	if f.Policy != recordvalues.DefaultPolicy || f.AttemptTimeout != 0 || isCondition {
+	isCondition := slices.ContainsFunc(f.Scenario.Changed, func(c results.ChangedField) bool { return c.Path == "load.policy" })
+	if f.Policy != results.DefaultPolicy || f.AttemptTimeout != 0 || isCondition {
 		t.Errorf("the trial has the policy %q, the timeout %v and the changed fields %+v", f.Policy, f.AttemptTimeout, f.Scenario.Changed)
 	}
 }

@@ -19,7 +19,6 @@ import (
 	"nines/bench/scenario"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/base/faultkind"
 	"nines/internal/test/testenv"
 	"nines/results"
 )
@@ -175,7 +174,7 @@ func TestSameSeedRepeats(t *testing.T) {
 					if !*allLoads && k != (i+j)%len(loads) || sys.Nodes == 1 && k/2 == 2 { // loads 4 and 5 need more than one node
 						continue
 					}
-					if kind, _, _ := strings.Cut(example, "("); (kind == "reads-only" || faultkind.AddsRequests(kind)) && strings.Contains(load, "retry") { // retries choose their own nodes
+					if kind, _, _ := strings.Cut(example, "("); (kind == "reads-only" || bench.AddsRequests(kind)) && strings.Contains(load, "retry") { // retries choose their own nodes
 						load = loads[1]
 					}
 					if strings.HasPrefix(example, "throttle") {

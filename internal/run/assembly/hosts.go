@@ -8,15 +8,13 @@ import (
 	"sync"
 
 	"nines/adapters"
-	"nines/adapters/controls"
 	"nines/adapters/host"
 	"nines/adapters/host/sandbox"
 	"nines/adapters/host/ssh"
 	"nines/adapters/server"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
-	"nines/internal/load/sitefault"
+	"nines/internal/run/protocols"
 	"nines/internal/run/setup"
 	"nines/results"
 )
@@ -62,14 +60,14 @@ func Hosts() (all []Host) {
 var builtinHosts = sync.OnceValue(func() []Host {
 	const onMachines = server.Caps | server.OfMachines | chaos.CanTransfer | chaos.CanMember
 	onServers := new(server.Cluster).Refuses
-	sandboxCaps := onMachines | chaos.CanMoveSlots | chaos.CanPoint | sitefault.Of((*sandbox.Site)(nil))
+	sandboxCaps := onMachines | chaos.CanMoveSlots | chaos.CanPoint | chaos.SiteCaps((*sandbox.Site)(nil))
 	sshCaps := onMachines&^chaos.CanClientLink | agentCaps()
 	return []Host{
 		{Name: setup.Host, Caps: setup.HostCaps, Virtual: true},
-		{Name: controls.Host, Systems: simulatedControls(), Virtual: true, Simulated: true},
+		{Name: protocols.Host, Systems: simulatedControls(), Virtual: true, Simulated: true},
 		{Name: sandboxHost, Caps: sandboxCaps, Refuses: onServers, Systems: names(adapters.Servers()), Open: openSandbox, Boxed: true},
 		{
-			Name: results.Endpoints, Caps: chaos.CanRun | chaos.CanReplace, Refuses: fixedMembership(recordvalues.ErrExistingCluster),
+			Name: results.Endpoints, Caps: chaos.CanRun | chaos.CanReplace, Refuses: fixedMembership(results.ErrExistingCluster),
 			Systems: names(adapters.Joinable()), Shared: true,
 		},
 		{Name: "ssh", Caps: sshCaps, Refuses: onServers, Systems: serversThat((*adapters.System).RunsOverSSH), Listed: true, Open: openSSH},
@@ -79,7 +77,7 @@ var builtinHosts = sync.OnceValue(func() []Host {
 
 // simulatedControls returns the names of the negative controls that have a fixed simulation.
 func simulatedControls() (list []string) {
-	for _, c := range controls.All() {
+	for _, c := range protocols.Controls() {
 		list = append(list, c.Name)
 	}
 	return list
@@ -107,7 +105,7 @@ func (h *Host) injects(needs chaos.Caps, kinds ...string) bool {
 }
 
 // agentCaps returns the site faults that the host agent injects, on SSH machines and in privileged pods.
-func agentCaps() chaos.Caps { return sitefault.Of((*ssh.Site)(nil)) }
+func agentCaps() chaos.Caps { return chaos.SiteCaps((*ssh.Site)(nil)) }
 
 // onThisMachine returns a copy of a row of builtinHosts, without the faults that this machine cannot inject.
 func (h Host) onThisMachine() Host {

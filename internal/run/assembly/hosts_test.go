@@ -8,8 +8,8 @@ import (
 
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/internal/run/assembly"
+	"nines/results"
 )
 
 // The scenario check, the lists and the dry run agree on where the membership may change.
@@ -22,8 +22,8 @@ func TestMembershipFaultsByHost(t *testing.T) {
 		{"inproc", "systems: [etcdraft]", "replace remove add", nil},
 		{"sandbox", "systems: [etcd]", "replace", nil},
 		{"ssh", "systems: [etcd]\nhosts: [a.invalid, b.invalid, c.invalid]", "replace", nil},
-		{"endpoints", "systems: [{system: etcd, endpoints: 'a.invalid:1,b.invalid:1,c.invalid:1'}]", "", recordvalues.ErrExistingCluster},
-		{"kubernetes", "systems: [etcd]", "", recordvalues.ErrInPods},
+		{"endpoints", "systems: [{system: etcd, endpoints: 'a.invalid:1,b.invalid:1,c.invalid:1'}]", "", results.ErrExistingCluster},
+		{"kubernetes", "systems: [etcd]", "", results.ErrInPods},
 	} {
 		hosts := assembly.Hosts()
 		host := hosts[slices.IndexFunc(hosts, func(h assembly.Host) bool { return h.Name == c.host })]

@@ -11,9 +11,7 @@ import (
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/server"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/internal/kube"
-	"nines/internal/load/sitefault"
 	"nines/results"
 )
 
@@ -24,14 +22,14 @@ func onKubernetes() Host {
 	caps := server.Caps | server.OfHosted | chaos.CanCrashProcess | chaos.CanCorrupt | chaos.CanTransfer | chaos.CanReplace
 	inPrivilegedPods := agentCaps() &^ chaos.CanThrottle // the CPU limit of a pod belongs to Kubernetes
 	return Host{
-		Name: Kubernetes, Caps: caps | execCaps() | inPrivilegedPods, Refuses: fixedMembership(recordvalues.ErrInPods),
+		Name: Kubernetes, Caps: caps | execCaps() | inPrivilegedPods, Refuses: fixedMembership(results.ErrInPods),
 		Systems: serversThat((*adapters.System).RunsInPods),
 	}
 }
 
 // execCaps returns the faults that are injected by running a command in an unprivileged pod.
 func execCaps() chaos.Caps {
-	return chaos.CanCrash | chaos.CanStop | sitefault.Of((*kubernetes.Site)(nil))
+	return chaos.CanCrash | chaos.CanStop | chaos.SiteCaps((*kubernetes.Site)(nil))
 }
 
 // Pods returns the workload that runs the trial's system on Kubernetes.

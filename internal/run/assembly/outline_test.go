@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/bench/scenario"
-	"nines/internal/thresholds"
+	"nines/internal/explore"
 	"nines/workloads"
 )
 
@@ -105,7 +105,7 @@ func plannedAndRecorded(t *testing.T, x *Spec) ([]threshold.PlannedTrial, []anal
 	r := recordSpec(t, x)
 	in := analysis.Input{Facts: r.Facts, Samples: r.samples, Txns: r.txns, Faults: r.Faults, Events: r.Events, Positions: r.Positions}
 	trials := slices.Repeat([]analysis.Summary{analysis.Analyze(in, analysis.Options{})}, repeats)
-	return thresholds.Planned(slices.Repeat([]Trial{x.Trial}, repeats), OutlineOf), trials
+	return explore.PlannedTrials(slices.Repeat([]Trial{x.Trial}, repeats), OutlineOf), trials
 }
 
 func wantDecidedOrRefused(t *testing.T, all []threshold.Threshold, planned []threshold.PlannedTrial, trials []analysis.Summary) {
@@ -147,7 +147,7 @@ func TestMetricsOfServers(t *testing.T) {
 				t.Fatal(err)
 			}
 			want := slices.Contains(accepted, name)
-			if err := bound.Check(thresholds.Planned(List(s), OutlineOf)); (err == nil) != want {
+			if err := bound.Check(explore.PlannedTrials(List(s), OutlineOf)); (err == nil) != want {
 				t.Errorf("%s: %s is measured: %t, but the check returns %v", text, name, want, err)
 			}
 		}

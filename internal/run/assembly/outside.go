@@ -7,10 +7,10 @@ import (
 	"nines/adapters"
 	"nines/adapters/system"
 	"nines/bench/scenario"
-	"nines/internal/base/labelname"
 	"nines/internal/run/declared"
 	"nines/internal/run/protocols"
 	"nines/internal/run/setup"
+	"nines/results"
 )
 
 // Outside has the systems that the main function of this binary declares. A scenario that was parsed with them in its
@@ -30,7 +30,7 @@ func Declare(binary string, systems []system.System) (outside Outside, err error
 		return nil, err
 	}
 	for _, s := range systems {
-		if !labelname.Valid(s.Name) || scenario.IsSystemFile(s.Name) {
+		if !results.ValidLabel(s.Name) || scenario.IsSystemFile(s.Name) {
 			return nil, fmt.Errorf("System.Name is %q: want up to 100 letters, digits and . _ -, beginning with a letter or digit, and no .yaml", s.Name)
 		}
 		outside = append(outside, outsideEntry(&s, binary))

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"nines/bench/scenario"
+	"nines/internal/explore"
 	"nines/internal/run/assembly"
 	"nines/internal/test/golden"
-	"nines/internal/thresholds"
 )
 
 func TestCatalogChecksThresholds(t *testing.T) {
@@ -17,7 +17,7 @@ func TestCatalogChecksThresholds(t *testing.T) {
 		"write_downtime(raft) < 5s": "raft", // the scenario has no such system
 	} {
 		text := "systems: [paxos]\nfaults: [{at: 2s, for: 3s, fault: kill(leader)}]\nthresholds: ['" + threshold + "']\n"
-		_, err := scenario.Parse("my.yaml", []byte(text), thresholds.Checking(assembly.Catalog(), assembly.List, assembly.OutlineOf))
+		_, err := scenario.Parse("my.yaml", []byte(text), explore.CheckingThresholds(assembly.Catalog(), assembly.List, assembly.OutlineOf))
 		switch {
 		case want == "" && err != nil:
 			t.Errorf("%s: %v", threshold, err)
@@ -29,6 +29,6 @@ func TestCatalogChecksThresholds(t *testing.T) {
 
 func TestReadOnlyRunRefusesWriteDowntime(t *testing.T) {
 	const text = "host: endpoints\nnodes: 1\nload: {rate: 0}\nsystems: [{system: etcd, endpoints: 'http://127.0.0.1:2379', read-only: true}]\nthresholds: ['write_downtime < 5s']\n"
-	_, err := scenario.Parse("my.yaml", []byte(text), thresholds.Checking(assembly.Catalog(), assembly.List, assembly.OutlineOf))
+	_, err := scenario.Parse("my.yaml", []byte(text), explore.CheckingThresholds(assembly.Catalog(), assembly.List, assembly.OutlineOf))
 	golden.Open(t).Error(t, "write_downtime", err)
 }

@@ -14,7 +14,6 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/internal/existing/footprint"
 	"nines/internal/load/messaging"
 	"nines/internal/run/setup"
@@ -183,7 +182,7 @@ func (x *Spec) Facts() results.Facts {
 	f.NonDefault = append(f.NonDefault, x.overridden()...)
 	f.Route = x.route()
 	if f.Transport == "" && isMaelstrom(&x.Adapter) {
-		f.Transport = recordvalues.MessageTransport
+		f.Transport = results.MessageTransport
 	}
 	if x.shared() { // the timing of an existing cluster is unknown
 		f.Election, f.ElectionMax, f.Heartbeat, f.RoundTrip = 0, 0, 0, 0

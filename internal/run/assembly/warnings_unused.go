@@ -9,8 +9,8 @@ import (
 	"nines/bench"
 	"nines/bench/scenario"
 	"nines/internal/base/humanize"
-	"nines/internal/base/recordvalues"
 	"nines/internal/run/setup"
+	"nines/results"
 	"nines/workloads"
 )
 
@@ -118,7 +118,7 @@ func usesOf(s *scenario.Scenario) []use {
 			all = here
 		}
 		for i, u := range here {
-			differs := slices.ContainsFunc(changed, func(f recordvalues.ChangedField) bool { return f.Path == u.field })
+			differs := slices.ContainsFunc(changed, func(f results.ChangedField) bool { return f.Path == u.field })
 			asks := u.set || differs && !u.neutral
 			all[i].set = all[i].set || asks
 			all[i].ignored = all[i].ignored && u.ignored
@@ -235,8 +235,8 @@ func clusterUses(s *scenario.Scenario) []use {
 		why:      " on an existing cluster, which has its own network",
 	}, {
 		field:   "transport",
-		set:     s.Transport == recordvalues.MessageTransport,
-		neutral: s.Transport == recordvalues.TCPTransport, // as a server has
+		set:     s.Transport == results.MessageTransport,
+		neutral: s.Transport == results.TCPTransport, // as a server has
 		ignored: len(overTCP) > 0,
 		why:     " on " + humanize.All(overTCP) + ", because a server has its own connections",
 	}, {

@@ -6,7 +6,6 @@ import (
 
 	"nines/adapters/link"
 	"nines/adapters/replica"
-	"nines/internal/protocol/connection"
 	"nines/internal/run/protocols"
 )
 
@@ -19,7 +18,7 @@ type entryCounter struct {
 func (c entryCounter) Send(to string, payload any, size int) {
 	if m, ok := payload.(link.Appender); ok && m.Appends() {
 		c.all.Add(1)
-		if m, ok := payload.(interface{ Connection() uint8 }); !ok || m.Connection() == connection.Default {
+		if m, ok := payload.(interface{ Connection() uint8 }); !ok || m.Connection() == replica.DefaultConnection {
 			c.onDefault.Add(1)
 		}
 	}

@@ -12,7 +12,6 @@ import (
 	"nines/adapters/system"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/load/ownfiles"
 	"nines/internal/measurement/shard"
 	"nines/internal/run/setup"
 	"nines/results"
@@ -59,7 +58,7 @@ func unsupported(s *system.System) chaos.Caps {
 		caps |= chaos.CanPause
 	}
 	if s.OwnFiles {
-		caps |= ownfiles.Lacks
+		caps |= chaos.OwnFilesLack
 	}
 	if len(s.Failpoints) == 0 {
 		caps |= chaos.CanPoint

@@ -7,9 +7,8 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/system"
-	"nines/internal/base/recordvalues"
-	"nines/internal/run/dedup"
 	"nines/internal/run/setup"
+	"nines/results"
 )
 
 // Check returns an error if a declaration is wrong with its default settings, or its name is taken.
@@ -47,7 +46,7 @@ func Outside(s system.System, warn func(text string)) setup.System {
 		p.Review = o.review
 		return p, nil
 	}
-	var detector dedup.Detector
+	var detector DuplicateDetector
 	row.Adjust = func(x *setup.Spec, w *host.World) {
 		w.Staggered = x.Virtual() // the built-in systems take no seed from the clock
 		configured, err := s.With(x.Settings)
@@ -61,7 +60,7 @@ func Outside(s system.System, warn func(text string)) setup.System {
 		w.Server.AtMostOnce = true
 		note := fmt.Sprintf("%s is not known to remove duplicates: %v. A write with an unknown outcome is therefore not resent, "+
 			"and counts as failed. If it does remove them, set System.Deduplicates.", s.Name, reason)
-		x.Notes = map[string]string{recordvalues.NoteDuplicates: note}
+		x.Notes = map[string]string{results.NoteDuplicates: note}
 		if warn != nil {
 			warn(note)
 			warn = nil

@@ -12,7 +12,6 @@ import (
 	"nines/bench"
 	"nines/chaos"
 	"nines/internal/base/faultexpr"
-	"nines/internal/base/faultkind"
 )
 
 // resourceUse records which parts of their Env the nodes of a trial have used. A fault of an unused part would otherwise
@@ -121,7 +120,7 @@ func (u *resourceUse) whyNotApplicable(v *bench.Interval) string {
 func (u *resourceUse) whyIneffective(kinds []string) (reason string) {
 	for _, kind := range chaos.Kinds() {
 		role := kind.Traits().Search.Role
-		if !slices.Contains(kinds, kind.Name) || role&faultkind.Modifier != 0 {
+		if !slices.Contains(kinds, kind.Name) || role&chaos.RoleModifier != 0 {
 			continue
 		}
 		needs := func(caps chaos.Caps) bool { return kind.Needs&caps != 0 }
@@ -132,7 +131,7 @@ func (u *resourceUse) whyIneffective(kinds []string) (reason string) {
 			reason = "the nodes never used Env.Clock"
 		case needs(chaos.CanDisk) && !u.wrote:
 			reason = "the nodes never wrote to Env.Disk"
-		case role&faultkind.Fsync != 0 && !u.synced:
+		case role&chaos.RoleFsync != 0 && !u.synced:
 			reason = "the nodes never fsynced Env.Disk"
 		case needs(chaos.CanLink|chaos.CanLead) && !u.sent.Load():
 			reason = "the nodes never sent a message through Env.Link"

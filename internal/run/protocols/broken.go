@@ -3,12 +3,10 @@ package protocols
 import (
 	"fmt"
 
-	"nines/adapters/controls"
 	"nines/adapters/replica/sim"
 	"nines/adapters/system"
 	"nines/chaos"
 	"nines/internal/base/quorum"
-	"nines/internal/base/setting"
 	"nines/internal/protocol/calvin"
 	"nines/internal/protocol/epaxos"
 	"nines/internal/protocol/percolator"
@@ -22,7 +20,7 @@ import (
 // default run includes them.
 func Broken() []setup.System {
 	var all []setup.System
-	for _, c := range controls.All() {
+	for _, c := range Controls() {
 		row := declared.System(declareControl(&c, true))
 		row.Settings = []setup.Setting{
 			{Name: "planted", Default: "true", About: "On the sim host, false runs the correct implementation with the same fault schedule and seed"},
@@ -37,7 +35,7 @@ func Broken() []setup.System {
 	return all
 }
 
-func declareControl(c *controls.Control, planted bool) system.System {
+func declareControl(c *Control, planted bool) system.System {
 	s := system.System{
 		Name: c.Name, About: fmt.Sprintf("%s: %s", c.Of, c.Planted), Open: c.Open(planted), EventLoop: true, Failpoints: c.Points,
 		Leaderless: c.Guarantees.Leaderless, Sharded: c.Guarantees.Partitioned, Replicas: c.Replicas, Owner: c.Owner,
@@ -51,9 +49,9 @@ func declareControl(c *controls.Control, planted bool) system.System {
 	return s
 }
 
-func prepareControl(c *controls.Control, settings map[string]string) (setup.Prepared, error) {
+func prepareControl(c *Control, settings map[string]string) (setup.Prepared, error) {
 	var planted bool
-	if err := setting.Parse(settings, "planted", &planted, setting.Bool); err != nil {
+	if err := system.ParseSetting(settings, "planted", &planted, system.ParseBool); err != nil {
 		return setup.Prepared{}, err
 	}
 	p, err := declared.System(declareControl(c, planted)).Prepare(nil)

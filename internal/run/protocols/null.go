@@ -10,9 +10,9 @@ import (
 
 	"nines/adapters/host/inproc"
 	"nines/adapters/null"
+	"nines/adapters/system"
 	"nines/bench"
 	"nines/internal/base/quantity"
-	"nines/internal/base/setting"
 	"nines/internal/run/setup"
 	"nines/results"
 )
@@ -37,13 +37,13 @@ func nullSettings() []setup.Setting {
 func prepareNull(s map[string]string) (setup.Prepared, error) {
 	var cfg null.Config
 	if err := errors.Join(
-		setting.Parse(s, "service", &cfg.Service, null.ParseDist),
-		setting.Parse(s, "servers", &cfg.Servers, setting.Count),
-		setting.Parse(s, "stalls", &cfg.Stalls, parseStalls),
-		setting.Parse(s, "rejected", &cfg.Rejected, parseFraction),
-		setting.Parse(s, "unknown", &cfg.Unknown, parseFraction),
-		setting.Parse(s, "panics", &cfg.Panics, parseOffset),
-		setting.Parse(s, "hangs", &cfg.Hangs, parseOffset),
+		system.ParseSetting(s, "service", &cfg.Service, null.ParseDist),
+		system.ParseSetting(s, "servers", &cfg.Servers, system.ParseCount),
+		system.ParseSetting(s, "stalls", &cfg.Stalls, parseStalls),
+		system.ParseSetting(s, "rejected", &cfg.Rejected, parseFraction),
+		system.ParseSetting(s, "unknown", &cfg.Unknown, parseFraction),
+		system.ParseSetting(s, "panics", &cfg.Panics, parseOffset),
+		system.ParseSetting(s, "hangs", &cfg.Hangs, parseOffset),
 	); err != nil {
 		return setup.Prepared{}, err
 	}

@@ -3,17 +3,16 @@ package setup
 import (
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
-	"nines/internal/load/cpufault"
+	"nines/results"
 )
 
-func cpuCosts(c *scenario.CPU) recordvalues.CPUCosts {
-	return recordvalues.CPUCosts{PerMessage: c.PerMessage, PerRequest: c.PerRequest, PerKiB: c.PerKiB}
+func cpuCosts(c *scenario.CPU) results.CPUCosts {
+	return results.CPUCosts{PerMessage: c.PerMessage, PerRequest: c.PerRequest, PerKiB: c.PerKiB}
 }
 
 // InProcess describes the nodes of a system with these capabilities, if the scenario runs it on [Host].
-func InProcess(s *scenario.Scenario, system chaos.Caps) cpufault.Cluster {
-	return cpufault.Cluster{System: system, Virtual: s.Time == scenario.Virtual, Modeled: !cpuCosts(&s.CPU).Free()}
+func InProcess(s *scenario.Scenario, system chaos.Caps) chaos.CPUCluster {
+	return chaos.CPUCluster{System: system, Virtual: s.Time == scenario.Virtual, Modeled: !cpuCosts(&s.CPU).Free()}
 }
 
 // ModelsCPU reports whether the scenario models the CPU time of a system with these capabilities.
@@ -22,9 +21,9 @@ func ModelsCPU(s *scenario.Scenario, system chaos.Caps) bool {
 }
 
 // CPUModel returns the trial's model of CPU time, or nil if it has none.
-func (x *Spec) CPUModel() *recordvalues.CPUModel {
+func (x *Spec) CPUModel() *results.CPUModel {
 	if !ModelsCPU(x.Scenario, x.system.Caps) {
 		return nil
 	}
-	return &recordvalues.CPUModel{CPUCosts: cpuCosts(&x.Scenario.CPU)}
+	return &results.CPUModel{CPUCosts: cpuCosts(&x.Scenario.CPU)}
 }

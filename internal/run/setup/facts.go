@@ -8,7 +8,6 @@ import (
 	"nines/adapters/replica"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/results"
 )
 
@@ -22,7 +21,7 @@ func (x *Spec) Facts() results.Facts {
 		Arrivals: string(s.Load.Arrivals), Rate: s.Load.Rate, Knee: s.Load.KneeOf(x.System), Workload: x.Workload.Name(), CAS: x.Workload.CAS(),
 		Object: x.Workload.Object(), Lease: s.Workload.Lease, Txns: x.Workload.Txns(), SLOTarget: s.SLO.Target, SLOBin: s.SLO.Bin,
 	}
-	f.Scenario = &recordvalues.Scenario{Changed: s.Changed(CommonCatalog()), DiskKind: string(s.Disk.Kind), DiskSync: s.Disk.Sync}
+	f.Scenario = &results.Scenario{Changed: s.Changed(CommonCatalog()), DiskKind: string(s.Disk.Kind), DiskSync: s.Disk.Sync}
 	f.CPUModel = x.CPUModel()
 	f.Conflicts = x.Scenario.Workload.Conflicts
 	f.CPULimit = s.CPU.Limit
@@ -47,8 +46,8 @@ func (x *Spec) Facts() results.Facts {
 		f.Departures = x.Ready.Departures(replica.Timing(s.Timing), batchOf(s))
 	}
 	f.Notes = maps.Clone(x.Notes)
-	if s.Transport == recordvalues.TCPTransport || x.system.Service { // a service has a network of streams
-		f.Transport = recordvalues.TCPTransport
+	if s.Transport == results.TCPTransport || x.system.Service { // a service has a network of streams
+		f.Transport = results.TCPTransport
 	}
 	f.Shards = x.Shards()
 	f.Placement = x.placement(&f)

@@ -8,7 +8,6 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/redact"
 	"nines/results"
 )
@@ -86,7 +85,7 @@ func RunInto(files *results.Trial, x Configurer, run func(trial.Config) (trial.R
 	}
 	cfg.Recorder = files.Samples
 	if cfg.EarlyEnd.Linger == 0 { // such a trial needs only its verdict
-		cfg.Facts.WorkloadCost = new(recordvalues.WorkloadCost)
+		cfg.Facts.WorkloadCost = new(results.WorkloadCost)
 	}
 	if cfg.Facts.Txns {
 		if cfg.Txns, err = files.Txns(); err != nil {

@@ -3,16 +3,16 @@ package setup
 import (
 	"strings"
 
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // implementation says who wrote the system, and in what a scorecard would run it differently.
-func (x *Spec) implementation() (about recordvalues.Implementation) {
+func (x *Spec) implementation() (about results.Implementation) {
 	switch {
 	case x.Ready.Departures != nil:
-		about.Origin = recordvalues.Library
+		about.Origin = results.Library
 	case x.system.Reference:
-		about.Origin = recordvalues.Reference
+		about.Origin = results.Reference
 	}
 	about.OwnFiles = x.Ready.OwnFiles
 	about.Qualifiers = x.Ready.Qualifiers

@@ -9,8 +9,8 @@ import (
 	"nines/bench/balance"
 	"nines/bench/scenario"
 	"nines/bench/trial"
-	"nines/internal/base/recordvalues"
 	"nines/internal/measurement/shard"
+	"nines/results"
 )
 
 // Sources returns the generators of the operations. shards returns the current shards, or nil.
@@ -71,7 +71,7 @@ func withEffectivePolicy(s *scenario.Scenario) *scenario.Scenario {
 		return s
 	}
 	effective := *s
-	effective.Load.Policy = recordvalues.DefaultPolicy
+	effective.Load.Policy = results.DefaultPolicy
 	return &effective
 }
 

@@ -3,20 +3,19 @@ package setup
 import (
 	"strings"
 
-	"nines/internal/measurement/trialpart"
 	"nines/results"
 )
 
 // Rest returns the next part of a trial with these facts, if episodes remain. Each part follows from the record of the
 // previous one, so a resumed run knows what is missing.
 func (p Trial) Rest(f *results.Facts) (next Trial, ok bool) {
-	if trialpart.IsLast(f) {
+	if results.IsLastPart(f) {
 		return Trial{}, false
 	}
 	e := f.Episodes
-	whole := strings.TrimSuffix(p.Name, trialpart.Name("", p.Part))
+	whole := strings.TrimSuffix(p.Name, results.PartName("", p.Part))
 	p.Part, p.First = e.Part+1, e.Planned-e.Left
-	p.Name = trialpart.Name(whole, p.Part)
+	p.Name = results.PartName(whole, p.Part)
 	return p, true
 }
 

@@ -21,7 +21,6 @@ import (
 	"nines/bench/scenario"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
 	"nines/internal/base/redact"
 	"nines/internal/load/earlyend"
 	"nines/internal/measurement/shard"
@@ -162,7 +161,7 @@ func (x *Spec) World(dir string) (host.World, error) {
 	w := host.World{
 		CPULimit: s.CPU.Limit,
 		Nodes:    x.Nodes,
-		Links:    link.Config{Profile: profile, Precise: s.Time == scenario.Real, TCP: s.Transport == recordvalues.TCPTransport},
+		Links:    link.Config{Profile: profile, Precise: s.Time == scenario.Real, TCP: s.Transport == results.TCPTransport},
 		Disk:     d,
 		Timing:   replica.Timing(s.Timing),
 		Batch:    batchOf(s),

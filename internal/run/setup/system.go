@@ -11,8 +11,6 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/base/recordvalues"
-	"nines/internal/base/setting"
 	"nines/results"
 )
 
@@ -73,7 +71,7 @@ type Prepared struct {
 	// unknown.
 	Tolerate func(n int) results.Tolerance
 	// Departures returns the options that differ from the library's defaults. It is nil unless the system wraps a library.
-	Departures func(replica.Timing, replica.Batch) []recordvalues.Departure
+	Departures func(replica.Timing, replica.Batch) []results.Departure
 	// Notices is the system's failure detection timeout for its leader, if that is not the scenario's
 	// election timeout.
 	Notices time.Duration
@@ -85,7 +83,7 @@ type Prepared struct {
 	Queues bool
 	// OwnFiles reports that the nodes write ordinary files instead of using the disks of the in-process host.
 	OwnFiles bool
-	// Qualifiers are those of [recordvalues.Implementation].
+	// Qualifiers are those of [results.Implementation].
 	Qualifiers []string
 	// Start starts a cluster.
 	Start func(inproc.Config) (bench.Cluster, error)
@@ -128,7 +126,7 @@ func (s *System) settingNames() (names []string) {
 
 // CheckNames returns an error if the system lacks one of the settings.
 func (s *System) CheckNames(settings map[string]string) error {
-	return setting.CheckNames(settings, s.Name, s.settingNames())
+	return system.CheckSettingNames(settings, s.Name, s.settingNames())
 }
 
 // Check validates the values of settings for a cluster with the given number of nodes.

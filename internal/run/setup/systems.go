@@ -6,10 +6,9 @@ import (
 	"time"
 
 	"nines/adapters/host/inproc"
-	"nines/bench"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/load/cpufault"
+	"nines/internal/base/suggest"
 	"nines/results"
 )
 
@@ -55,7 +54,7 @@ func (all Systems) Names() (names []string) {
 func (all Systems) Specify(p Trial) (*Spec, error) {
 	i := slices.Index(all.Names(), p.System.Name)
 	if i < 0 {
-		return nil, bench.UnknownName("system", p.System.Name, all.Names())
+		return nil, suggest.Unknown("system", p.System.Name, all.Names())
 	}
 	x, err := Prepare(p, all[i])
 	if err != nil {
@@ -80,7 +79,7 @@ type Traits struct {
 	Supports func(*chaos.Kind) bool
 	Points   []string
 	// InProcess describes the nodes, unless they are those of a server.
-	InProcess cpufault.Cluster
+	InProcess chaos.CPUCluster
 	// Timeout is the time in which the system detects a failure, or 0 if that is unknown.
 	Timeout time.Duration
 

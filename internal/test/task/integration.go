@@ -7,23 +7,22 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/test/report"
 	"nines/internal/test/testenv"
 )
 
 // integrationTests are grouped by what they need from the machine. A test becomes an integration test by calling
 // package testenv, which turns it off in the step of the unit tests.
 type integrationTests struct {
-	adapters []report.TestName // of servers and hosts
-	commands []report.TestName // most of these start a cluster
-	tools    []report.TestName // these compile other binaries or drive a browser, and do not depend on timing
+	adapters []TestName // of servers and hosts
+	commands []TestName // most of these start a cluster
+	tools    []TestName // these compile other binaries or drive a browser, and do not depend on timing
 
 	// These need the CPUs for themselves. Sharded MongoDB has eight servers, and RabbitMQ takes ten times as
 	// long to start on a busy machine.
-	shardedMongoDB, brokers []report.TestName
+	shardedMongoDB, brokers []TestName
 }
 
-func groupIntegrationTests(all []report.TestName) (groups integrationTests) {
+func groupIntegrationTests(all []TestName) (groups integrationTests) {
 	for _, t := range all {
 		dirs := strings.Split(t.Package, "/")
 		group := &groups.tools
@@ -45,7 +44,7 @@ func groupIntegrationTests(all []report.TestName) (groups integrationTests) {
 // An integrationStep runs one group of integration tests.
 type integrationStep struct {
 	name  string
-	tests []report.TestName
+	tests []TestName
 	flags []string
 	race  bool
 }
@@ -85,7 +84,7 @@ func (r *runner) runGroup(ctx context.Context, s integrationStep) {
 }
 
 // selectTests returns the value of -run and the packages with which go test runs the given tests.
-func selectTests(tests []report.TestName) (filter string, packages []string) {
+func selectTests(tests []TestName) (filter string, packages []string) {
 	var names []string
 	for _, t := range tests {
 		names = append(names, t.Test)

@@ -14,7 +14,6 @@ import (
 	"sync"
 	"time"
 
-	"nines/internal/test/report"
 	"nines/internal/test/testenv"
 )
 
@@ -25,7 +24,7 @@ const notRunFile = ".test/not-run.txt"
 type runner struct {
 	suite
 	goCommand goCommand
-	run       *report.Run
+	run       *Run
 	files     []testFile
 	testFlags []string // for every go test
 	env       []string // for every step
@@ -39,7 +38,7 @@ func runSuite(ctx context.Context, g goCommand, s suite, testFlags []string) err
 	if err != nil {
 		return err
 	}
-	r := &runner{suite: s, goCommand: g, run: new(report.Run), files: files, testFlags: testFlags, out: os.Stdout}
+	r := &runner{suite: s, goCommand: g, run: new(Run), files: files, testFlags: testFlags, out: os.Stdout}
 	r.env = []string{"GORACE=atexit_sleep_ms=0"} // the race detector would sleep for a second at each exit
 	if s.slow {
 		r.env = append(r.env, testenv.SlowVariable+"=on")
@@ -151,7 +150,7 @@ func (r *runner) inBackground(steps func(*runner)) (wait func()) {
 }
 
 // step runs one command, unless the run has been interrupted.
-func (r *runner) step(ctx context.Context, c report.Command) {
+func (r *runner) step(ctx context.Context, c Command) {
 	if ctx.Err() != nil {
 		return
 	}
@@ -163,7 +162,7 @@ func (r *runner) step(ctx context.Context, c report.Command) {
 // commandTimeout limits the commands that have no timeout of their own.
 const commandTimeout = 30 * time.Minute
 
-func (r *runner) limitedStep(ctx context.Context, c report.Command) {
+func (r *runner) limitedStep(ctx context.Context, c Command) {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	r.step(ctx, c)

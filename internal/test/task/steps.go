@@ -5,21 +5,20 @@ import (
 	"path/filepath"
 	"slices"
 
-	"nines/internal/test/report"
 	"nines/internal/test/testenv"
 )
 
 const integrationOff = testenv.Variable + "=off"
 
 // goTest returns a step that runs go test. The user's flags follow the step's own, so that they prevail.
-func (r *runner) goTest(name string, flags, packages []string) report.Command {
+func (r *runner) goTest(name string, flags, packages []string) Command {
 	// Many tests wait in real time, so more packages and tests than CPUs run at once.
 	common := r.goCommand.args("test", "-json", "-fullpath", "-vet=off", "-timeout=50m", "-p=4", "-parallel=8")
-	return report.Command{Name: name, Args: slices.Concat(common, flags, r.testFlags, packages)}
+	return Command{Name: name, Args: slices.Concat(common, flags, r.testFlags, packages)}
 }
 
 // raceTest is [runner.goTest] with the race detector, which needs cgo.
-func (r *runner) raceTest(name string, flags, packages []string) report.Command {
+func (r *runner) raceTest(name string, flags, packages []string) Command {
 	c := r.goTest(name, append([]string{"-race"}, flags...), packages)
 	c.Env = []string{"CGO_ENABLED=1"}
 	return c
@@ -31,8 +30,8 @@ func (r *runner) checkFormat(ctx context.Context) {
 	if root, err := output(command(ctx, r.goCommand.args("env", "GOROOT")...)); err == nil {
 		gofmt = filepath.Join(root, "bin", "gofmt") // the version of the toolchain
 	}
-	r.limitedStep(ctx, report.Command{Name: "gofmt", Args: []string{gofmt, "-d", "."}})
-	r.limitedStep(ctx, report.Command{Name: "go mod tidy", Args: r.goCommand.args("mod", "tidy", "-diff")})
+	r.limitedStep(ctx, Command{Name: "gofmt", Args: []string{gofmt, "-d", "."}})
+	r.limitedStep(ctx, Command{Name: "go mod tidy", Args: r.goCommand.args("mod", "tidy", "-diff")})
 }
 
 // runLinters runs go vet and staticcheck on the module in dir.
@@ -41,7 +40,7 @@ func (r *runner) runLinters(ctx context.Context, dir string) {
 	if dir != "." {
 		where = " on " + dir
 	}
-	r.limitedStep(ctx, report.Command{Name: "go vet" + where, Dir: dir, Args: r.goCommand.args("vet", "./...")})
+	r.limitedStep(ctx, Command{Name: "go vet" + where, Dir: dir, Args: r.goCommand.args("vet", "./...")})
 
 	// Only the main module has staticcheck among its tools. If it cannot be built, the step shows why.
 	staticcheck := r.goCommand.args("tool", "staticcheck")
@@ -50,7 +49,7 @@ func (r *runner) runLinters(ctx context.Context, dir string) {
 			staticcheck = []string{path}
 		}
 	}
-	r.limitedStep(ctx, report.Command{Name: "staticcheck" + where, Dir: dir, Args: append(staticcheck, "./...")})
+	r.limitedStep(ctx, Command{Name: "staticcheck" + where, Dir: dir, Args: append(staticcheck, "./...")})
 }
 
 func (r *runner) unitTests(ctx context.Context) {

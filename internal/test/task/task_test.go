@@ -11,8 +11,6 @@ import (
 	"testing/fstest"
 
 	"go.uber.org/goleak"
-
-	"nines/internal/test/report"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -101,7 +99,7 @@ func wantList(t *testing.T, what string, got []string, want ...string) {
 }
 
 func TestGroupsOfIntegrationTests(t *testing.T) {
-	groups := groupIntegrationTests([]report.TestName{
+	groups := groupIntegrationTests([]TestName{
 		{Package: "m/adapters", Test: "TestRedis"},
 		{Package: "m/adapters/host/ssh", Test: "TestCrash"},
 		{Package: "m/adapters/host/ssh", Test: "TestRedis"},
@@ -110,7 +108,7 @@ func TestGroupsOfIntegrationTests(t *testing.T) {
 		{Package: "m/cmd", Test: "TestBrokersScenario"},
 		{Package: "m/conventions", Test: "TestModule"},
 	})
-	for want, group := range map[string][]report.TestName{
+	for want, group := range map[string][]TestName{
 		"^(TestCrash|TestRedis)$ m/adapters m/adapters/host/ssh": groups.adapters,
 		"^(TestShardedMongoDB)$ m/adapters":                      groups.shardedMongoDB,
 		"^(TestWatch)$ m/cmd":                                    groups.commands,

@@ -13,7 +13,6 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/internal/agent"
-	"nines/adapters/host/internal/gzipfile"
 )
 
 // self is the path of this binary, even if its file has been replaced.
@@ -73,7 +72,7 @@ func (s *Site) install(path string) error {
 	case !IsPortable(path):
 		return s.setBinaryPath(path, func(*machine) (string, error) { return filepath.Base(path), nil })
 	}
-	packed, err := gzipfile.Compress(path)
+	packed, err := Compress(path)
 	if err != nil {
 		return err
 	}

@@ -8,10 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"nines/adapters/internal/livetest"
+
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/livetest"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/amqpclient"
 	"nines/bench"

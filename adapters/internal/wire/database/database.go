@@ -14,6 +14,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/stored"
 	"nines/bench"
+	"nines/internal/base/suggest"
 	"nines/internal/existing/refusal"
 )
 
@@ -159,7 +160,7 @@ func Rejected(err error) error {
 // ParseReads parses the setting reads, and reports whether replicas serve reads.
 func ParseReads(text string) (fromReplicas bool, err error) {
 	if text != "" && text != "primary" && text != "any" {
-		return false, bench.UnknownName("value of reads", text, []string{"primary", "any"})
+		return false, suggest.Unknown("value of reads", text, []string{"primary", "any"})
 	}
 	return text == "any", nil
 }

@@ -10,7 +10,6 @@ import (
 
 	"nines/adapters/internal/jsonlines"
 	"nines/bench"
-	"nines/internal/base/padding"
 )
 
 // digits is the length of a key or a value ID in hexadecimal.
@@ -49,7 +48,7 @@ func (codec) AppendValue(b []byte, id uint64, size uint32) []byte {
 		return append(b, "null"...)
 	}
 	b = appendHex(append(b, '"'), id)
-	b = padding.AppendText(b, id, int(size)-digits)
+	b = bench.AppendTextPadding(b, id, int(size)-digits)
 	return append(b, '"')
 }
 
@@ -57,7 +56,7 @@ func (codec) AppendValue(b []byte, id uint64, size uint32) []byte {
 func (codec) ParseValue(value json.RawMessage) (uint64, error) {
 	if len(value) >= digits+2 && value[0] == '"' {
 		if id, err := strconv.ParseUint(string(value[1:1+digits]), 16, 64); err == nil {
-			if rest, closed := bytes.CutSuffix(value[1+digits:], []byte(`"`)); !closed || !padding.ValidText(id, rest) {
+			if rest, closed := bytes.CutSuffix(value[1+digits:], []byte(`"`)); !closed || !bench.ValidTextPadding(id, rest) {
 				return bench.CorruptValue, nil
 			}
 			return id, nil

@@ -14,8 +14,8 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/test/golden"
+	"nines/results"
 )
 
 // shortLimits starts a control early. The limits at which a driver fails exceed the stalls of a busy machine.
@@ -87,7 +87,7 @@ func TestABrokenDriverStopsTheLoad(t *testing.T) {
 				if !errors.Is(err, bench.ErrFatal) || !strings.Contains(err.Error(), want.quotes) || !strings.HasSuffix(err.Error(), "last words") || len(err.Error()) > 1000 {
 					t.Fatalf("got %v, want a short fatal error with %q and the last output", err, want.quotes)
 				}
-				if recordvalues.FailureOf(err) != recordvalues.ClientFailed {
+				if results.FailureOf(err) != results.ClientFailed {
 					t.Errorf("%q lacks the text by which the analysis recognizes a failed client", err)
 				}
 			}

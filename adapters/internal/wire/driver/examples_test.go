@@ -14,8 +14,8 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
 	"nines/bench"
-	"nines/internal/base/recordvalues"
 	"nines/internal/test/testenv"
+	"nines/results"
 )
 
 const examples = "../../../../docs/example/driver"
@@ -87,7 +87,7 @@ func testExample(t *testing.T, argv ...string) {
 		t.Errorf("a write while the system is down: %v, want an unknown outcome", err)
 	}
 	if _, err := s.Do(t.Context(), &bench.Op{Kind: bench.CAS, Arg: 1}); !errors.Is(err, bench.ErrFatal) ||
-		recordvalues.FailureOf(err) != recordvalues.Unsupported || !strings.Contains(err.Error(), "cas") {
+		results.FailureOf(err) != results.Unsupported || !strings.Contains(err.Error(), "cas") {
 		t.Errorf("a cas: %v, want a fatal error", err)
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"nines/adapters/host/endpoints"
 	"nines/adapters/internal/wire"
 	"nines/bench"
+	"nines/internal/base/suggest"
 	"nines/internal/existing/httppool"
 	"nines/internal/existing/reconnect"
 )
@@ -65,7 +66,7 @@ func New(c wire.Config) (_ *Client, err error) {
 func (c *Client) configureAccess() (err error) {
 	for _, name := range slices.Sorted(maps.Keys(c.config.Options)) {
 		if name != "tls" {
-			return fmt.Errorf("options: %w", bench.UnknownName("option", name, []string{"tls"}))
+			return fmt.Errorf("options: %w", suggest.Unknown("option", name, []string{"tls"}))
 		}
 	}
 	if c.config.User != "" || c.config.Password != "" {

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/padding"
 )
 
 // Keys and values consist of letters, digits and hyphens, so they need no escaping in a path, a query, a
@@ -51,7 +50,7 @@ func encodeValue(id uint64, size uint32) string {
 	b = strconv.AppendUint(b, id, 10)
 	room := max(0, int(size)-len(b))
 	b = append(b, separator[:min(room, len(separator))]...)
-	return string(padding.AppendText(b, id, room-len(separator)))
+	return string(bench.AppendTextPadding(b, id, room-len(separator)))
 }
 
 // base64Start begins the base64 form of every value, so the two forms cannot be confused.
@@ -67,7 +66,7 @@ func decodeValue(text string) (id uint64, ok bool) {
 		}
 	}
 	id, rest := splitValue(value)
-	if id != bench.IdleValue && !padding.ValidText(id, rest) {
+	if id != bench.IdleValue && !bench.ValidTextPadding(id, rest) {
 		return bench.CorruptValue, true
 	}
 	return id, id != bench.IdleValue
@@ -107,7 +106,7 @@ func maskValues(body []byte) {
 
 func maskValue(word []byte) (masked bool) {
 	id, rest := splitValue(word)
-	if id == bench.IdleValue || !padding.ValidText(id, rest) {
+	if id == bench.IdleValue || !bench.ValidTextPadding(id, rest) {
 		return false
 	}
 	for i := range rest {

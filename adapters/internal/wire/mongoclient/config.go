@@ -22,7 +22,7 @@ import (
 	"nines/adapters/internal/connstring"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/database"
-	"nines/bench"
+	"nines/internal/base/suggest"
 	"nines/internal/existing/refusal"
 )
 
@@ -154,7 +154,7 @@ func newConfig(text string, c wire.Config) (*config, error) {
 	params := make(url.Values)
 	for _, name := range slices.Sorted(maps.Keys(c.Options)) {
 		if !slices.Contains(fileOptions, name) {
-			return nil, bench.UnknownName("option", name, fileOptions)
+			return nil, suggest.Unknown("option", name, fileOptions)
 		}
 		if name != "reads" && c.Options[name] != "" {
 			params.Set(name, c.Options[name])
@@ -176,7 +176,7 @@ func newConfig(text string, c wire.Config) (*config, error) {
 		return nil, errors.New("with w=0 the server acknowledges no write, so there is nothing to measure: want w=1 or more")
 	}
 	if o.ReadConcern != nil && !slices.Contains(readConcerns, o.ReadConcern.Level) {
-		return nil, bench.UnknownName("read concern", o.ReadConcern.Level, readConcerns)
+		return nil, suggest.Unknown("read concern", o.ReadConcern.Level, readConcerns)
 	}
 	cfg := &config{given: o, auth: o.Auth, tls: o.TLSConfig, loginTimeout: c.LoginTimeout(), database: cmp.Or(parsed.Database, c.Database, Database)}
 	if slices.Contains([]string{"admin", "local", "config"}, cfg.database) { // a system database in the URL only says where the user is defined

@@ -16,11 +16,10 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
-	"nines/adapters/internal/authorities"
 	"nines/adapters/internal/connstring"
 	"nines/adapters/internal/wire"
 	"nines/adapters/internal/wire/database"
-	"nines/internal/base/shellword"
+	"nines/internal/base/humanize"
 	"nines/internal/existing/refusal"
 )
 
@@ -128,7 +127,7 @@ func setTLS(cfg connstring.MySQL, c *tls.Config, secure bool, address string) er
 	case cfg.SSLMode == "VERIFY_CA" && !c.InsecureSkipVerify: // the certificates that MySQL generates name no host
 		anyName := x509.VerifyOptions{Roots: c.RootCAs}
 		c.InsecureSkipVerify = true
-		c.VerifyConnection = func(state tls.ConnectionState) error { return authorities.Verify(state, anyName, nil) }
+		c.VerifyConnection = func(state tls.ConnectionState) error { return connstring.VerifyChain(state, anyName, nil) }
 	}
 	c.ServerName, _, _ = net.SplitHostPort(address)
 	cfg.TLS = c
@@ -140,7 +139,7 @@ var sslModeParameter = regexp.MustCompile(`(?i)\bssl[-_]?mode=\w+`)
 // errNoAuthority refuses to fall back to the system's authorities, as the mysql command does. tls=true asks for them.
 func errNoAuthority(mode, connString string) error {
 	return fmt.Errorf("ssl-mode=%s needs a certificate authority: set %sCACERT to its PEM file, or for a public authority use %s",
-		mode, variablePrefix, shellword.Quote(sslModeParameter.ReplaceAllString(connString, "tls=true")))
+		mode, variablePrefix, humanize.ShellWord(sslModeParameter.ReplaceAllString(connString, "tls=true")))
 }
 
 // setDefault sets a session variable, unless cfg has it already.

@@ -14,25 +14,26 @@ import (
 	"strconv"
 	"strings"
 
+	"nines/internal/base/suggest"
+
 	goredis "github.com/redis/go-redis/v9"
 
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
+	"nines/adapters/server"
 	"nines/adapters/server/redis"
-	"nines/adapters/server/redis/redisclient"
 	"nines/bench"
 	"nines/internal/base/command"
-	"nines/internal/existing/clientfuncs"
 )
 
 const defaultPort = 6379
 
 // Client implements [wire.Client].
 type Client struct {
-	clientfuncs.Funcs // of the cluster
+	server.ClientFuncs // of the cluster
 
 	config  wire.Config
-	cluster *redisclient.There
+	cluster *redis.There
 	roles   *wire.Poller
 	world   *host.World // set by Attach; its places have their ports
 }
@@ -44,7 +45,7 @@ type Client struct {
 func New(c wire.Config) (wire.Client, error) {
 	for name := range c.Options {
 		if name != "wait" {
-			return nil, bench.UnknownName("option", name, []string{"wait"})
+			return nil, suggest.Unknown("option", name, []string{"wait"})
 		}
 	}
 	wait, err := strconv.ParseUint(cmp.Or(c.Options["wait"], "0"), 10, 16)
@@ -61,12 +62,12 @@ func New(c wire.Config) (wire.Client, error) {
 		}
 	}
 	access.User, access.Password = cmp.Or(access.User, c.User), cmp.Or(access.Password, c.Password)
-	cluster := redisclient.NewThere(redis.Config{Wait: int(wait)}, access)
+	cluster := redis.NewThere(redis.Config{Wait: int(wait)}, access)
 	if cluster.Started = c.Existing == nil; !cluster.Started {
 		cluster.ReadOnly, cluster.Timeout = c.Existing.ReadOnly, c.Existing.Timeout
 	}
 	client := &Client{config: c, cluster: cluster}
-	client.Funcs = clientfuncs.Of(cluster).MapPlaces(client.place)
+	client.ClientFuncs = server.FuncsOf(cluster).MapPlaces(client.place)
 	client.roles = wire.NewPoller(client.status)
 	return client, nil
 }

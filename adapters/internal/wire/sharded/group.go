@@ -10,16 +10,16 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/internal/wire"
+	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/existing/clientfuncs"
 )
 
 // A group is a client of the file's protocol, and the nodes that it connects to.
 type group struct {
 	shard  Shard // the zero value if the group is not about one shard
 	client wire.Client
-	funcs  clientfuncs.Funcs // of the client
-	nodes  []*member         // fixed once the client is attached
+	funcs  server.ClientFuncs // of the client
+	nodes  []*member          // fixed once the client is attached
 
 	prepared, cleaned atomic.Bool // on an existing cluster
 
@@ -37,7 +37,7 @@ type member struct {
 }
 
 func newGroup(s Shard, client wire.Client) *group {
-	funcs := clientfuncs.Of(client)
+	funcs := server.FuncsOf(client)
 	if funcs.NameKeys != nil {
 		funcs.NameKeys(func(uint64) string { return s.KeyStart })
 	}

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/base/stagger"
+	"nines/internal/base/eventloop"
 )
 
 // minDelay is the shortest time that a packet takes. Without it, an exchange of messages could stop virtual time.
@@ -38,9 +38,9 @@ type host struct {
 	name      string
 	ip        netip.Addr
 	listeners map[uint16]*listener
-	lastPort  uint16        // the last ephemeral port
-	silenced  int           // the number of active calls of Silence
-	turn      *stagger.Turn // nil unless the host is staggered
+	lastPort  uint16          // the last ephemeral port
+	silenced  int             // the number of active calls of Silence
+	turn      *eventloop.Turn // nil unless the host is staggered
 }
 
 // A fault is active on the link from one host to another.
@@ -67,7 +67,7 @@ func New(names []string, delays [][]time.Duration, seed uint64) *Network {
 
 // Stagger keeps data from arriving at two of the named hosts in the same microsecond. Call it before the network is used.
 func (n *Network) Stagger(names []string) {
-	var turns stagger.Schedule
+	var turns eventloop.Stagger
 	for _, h := range n.hosts {
 		if slices.Contains(names, h.name) {
 			h.turn = turns.NewTurn()

@@ -9,12 +9,12 @@ import (
 	"unicode/utf8"
 
 	"nines/adapters"
-	"nines/analysis/claims"
 	"nines/analysis/project/rates"
-	"nines/bench"
+	"nines/cmd/internal/claimsfile"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/internal/base/humanize"
+	"nines/internal/base/suggest"
 )
 
 // Names returns what can be listed.
@@ -24,7 +24,7 @@ func Names() []string {
 
 // Print prints a list, or the details of the item with that name.
 func Print(out io.Writer, what, name string, outside ...adapters.System) error {
-	if file := map[string][]byte{"rates": rates.BuiltinText(), "claims": claims.BuiltinText()}[what]; file != nil {
+	if file := map[string][]byte{"rates": rates.BuiltinText(), "claims": claimsfile.BuiltinText()}[what]; file != nil {
 		if name != "" {
 			return exit.BadInput(fmt.Errorf("nines list %s prints a YAML file and takes no name: remove %q", what, name))
 		}
@@ -73,7 +73,7 @@ func Lookup(what string, outside ...adapters.System) (Topic, error) {
 	case "":
 		return Topic{}, exit.BadInput(fmt.Errorf("list what? Choose one of %s", strings.Join(Names(), ", ")))
 	}
-	return Topic{}, exit.BadInput(bench.UnknownName("list", what, Names()))
+	return Topic{}, exit.BadInput(suggest.Unknown("list", what, Names()))
 }
 
 // overview writes one line per item.
@@ -106,7 +106,7 @@ func (w *Writer) details(t *Topic, name string) error {
 	item := t.find(name)
 	if item == nil {
 		names := namesWhere(t.items(), func(item *Item) (string, bool) { return item.Name, true })
-		return exit.BadInput(fmt.Errorf("list %s: %w", t.Name, bench.UnknownName("name", name, names)))
+		return exit.BadInput(fmt.Errorf("list %s: %w", t.Name, suggest.Unknown("name", name, names)))
 	}
 	w.Paragraph(item.Name + ": " + item.Description + ".")
 	w.section("Usage:", len(item.Forms))

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/shellword"
+	"nines/internal/base/humanize"
 	"nines/internal/base/table"
 )
 
@@ -96,7 +96,7 @@ func (r *csvReader) timestamp(c *column, cell []byte) time.Duration {
 	if table.IsRounded(cell) {
 		r.errorf(c, "%s is not a valid time: %s", table.Quote(cell), table.TimeAdvice(cell, c.unit))
 	} else {
-		r.errorf(c, "%s is not a valid time: want a Unix time, a timestamp such as 2026-01-31T12:00:00.123Z, or a number whose unit --columns gives, as in start=%s:ms", table.Quote(cell), shellword.Quote(c.name))
+		r.errorf(c, "%s is not a valid time: want a Unix time, a timestamp such as 2026-01-31T12:00:00.123Z, or a number whose unit --columns gives, as in start=%s:ms", table.Quote(cell), humanize.ShellWord(c.name))
 	}
 	return 0
 }
@@ -112,7 +112,7 @@ func (r *csvReader) duration(c *column, cell []byte) time.Duration {
 	case table.Digits(whole) && table.Digits(fraction) && !r.table.Comma:
 		r.errorf(c, "%s is not a valid latency: a comma can separate thousands or decimals, so write the number without one", table.Quote(cell))
 	case err != nil:
-		r.errorf(c, "%s is not a valid latency: want a number whose unit --columns gives, as in latency=%s:ms", table.Quote(cell), shellword.Quote(c.name))
+		r.errorf(c, "%s is not a valid latency: want a number whose unit --columns gives, as in latency=%s:ms", table.Quote(cell), humanize.ShellWord(c.name))
 	}
 	return d
 }
@@ -167,9 +167,9 @@ func (m mapping) read(l *Log, in *bufio.Reader) error {
 	}
 	if r.redirected > 0 {
 		accepting := regexp.MustCompile(`\bstatus=[^,:]*(:3..)?`).ReplaceAllLiteralString(l.format.columnsFlag, "status="+m[roleStatus].name+":"+anyRedirect)
-		l.note("redirects count as failures, because they do not show that the service works: to accept them, pass --columns %s", shellword.Quote(accepting))
+		l.note("redirects count as failures, because they do not show that the service works: to accept them, pass --columns %s", humanize.ShellWord(accepting))
 	} else if m.has(roleStatus) && l.successes == 0 {
-		l.note("no request has an HTTP status from 200 to 299: if another value means success, pass --columns with ok=%s:VALUE", shellword.Quote(m[roleStatus].name))
+		l.note("no request has an HTTP status from 200 to 299: if another value means success, pass --columns with ok=%s:VALUE", humanize.ShellWord(m[roleStatus].name))
 	}
 	return err
 }
@@ -177,7 +177,7 @@ func (m mapping) read(l *Log, in *bufio.Reader) error {
 // checkUnit notes if a timestamp that the user declared as milliseconds looks like a Unix time in seconds.
 func (r *csvReader) checkUnit(c *column, cell []byte) {
 	if c.unit == time.Millisecond && !c.unitDoubtful && table.UnixUnit(cell) == "s" {
-		r.note("the timestamp %s is read as milliseconds, but looks like a Unix time in seconds: if it is, pass --columns with %s:s", table.Quote(cell), shellword.Quote(c.name))
+		r.note("the timestamp %s is read as milliseconds, but looks like a Unix time in seconds: if it is, pass --columns with %s:s", table.Quote(cell), humanize.ShellWord(c.name))
 	}
 }
 
@@ -295,7 +295,7 @@ func (r *mappedReader) succeeded() bool {
 	default:
 		success, err := strconv.ParseBool(word)
 		if err != nil {
-			r.errorf(c, "%s is not true or false: name the value that means success in --columns, as in ok=%s:done", table.Quote(cell), shellword.Quote(c.name))
+			r.errorf(c, "%s is not true or false: name the value that means success in --columns, as in ok=%s:done", table.Quote(cell), humanize.ShellWord(c.name))
 		}
 		return ok && success
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/bench"
+	"nines/internal/base/suggest"
 	"nines/internal/base/table"
 )
 
@@ -60,7 +60,7 @@ func parseMapping(text string) (m mapping, err error) {
 		case c.name == "":
 			return m, fmt.Errorf("%q names no column: want ROLE=COLUMN, as in %s", item, mappingExample)
 		case role < 0:
-			return m, bench.UnknownName("role", name, roleNames[:roleMessage])
+			return m, suggest.Unknown("role", name, roleNames[:roleMessage])
 		case m.has(role):
 			return m, fmt.Errorf("%s is given twice", name)
 		}

@@ -27,7 +27,7 @@ import (
 	"time"
 
 	"nines/internal/base/eventloop"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 // maxTurn is how many jobs of one queue a node does before the others have their turn, so that none starves.
@@ -36,7 +36,7 @@ const maxTurn = 64
 // A CPU is the CPU of one node, across restarts. On an event loop, only code on that loop may use it. Otherwise it is safe
 // for concurrent use.
 type CPU struct {
-	costs  recordvalues.CPUCosts
+	costs  results.CPUCosts
 	free   bool
 	now    func() time.Duration
 	wakeIn func(time.Duration) // calls finish after that time, in place of any earlier call
@@ -65,7 +65,7 @@ type turn struct {
 func (t *turn) idle() bool { return t.sends+t.messages+t.requests == 0 }
 
 // New returns an idle CPU. If loop is nil it uses package time, and its costs must not be free.
-func New(costs recordvalues.CPUCosts, loop *eventloop.Loop) *CPU {
+func New(costs results.CPUCosts, loop *eventloop.Loop) *CPU {
 	c := &CPU{costs: costs, free: costs.Free()}
 	if loop != nil {
 		c.now = loop.Elapsed

@@ -11,14 +11,14 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/internal/base/eventloop"
-	"nines/internal/base/recordvalues"
+	"nines/results"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const ms = time.Millisecond
 
-var costs = recordvalues.CPUCosts{PerMessage: ms, PerRequest: 10 * ms, PerKiB: 2 * ms}
+var costs = results.CPUCosts{PerMessage: ms, PerRequest: 10 * ms, PerKiB: 2 * ms}
 
 // A node records what leaves its CPU, and when.
 type node struct {
@@ -49,14 +49,14 @@ func (n *node) want(t *testing.T, log ...string) {
 	}
 }
 
-func newNode(c recordvalues.CPUCosts, loop *eventloop.Loop) *node {
+func newNode(c results.CPUCosts, loop *eventloop.Loop) *node {
 	n := &node{CPU: New(c, loop), loop: loop}
 	n.port = n.Port("n1", n)
 	n.port.Handle(func(_ string, payload any) { n.note(fmt.Sprint("got ", payload)) })
 	return n
 }
 
-func onLoop(t *testing.T, c recordvalues.CPUCosts, test func(*testing.T, *node)) {
+func onLoop(t *testing.T, c results.CPUCosts, test func(*testing.T, *node)) {
 	synctest.Test(t, func(t *testing.T) {
 		loop := eventloop.New(synctest.Wait)
 		loop.Do("test", func() { test(t, newNode(c, loop)) })
@@ -174,7 +174,7 @@ func TestPauseStopsTheWorkInProgress(t *testing.T) {
 }
 
 func TestFreeCPUQueuesOnlyWhilePaused(t *testing.T) {
-	onLoop(t, recordvalues.CPUCosts{}, func(t *testing.T, n *node) {
+	onLoop(t, results.CPUCosts{}, func(t *testing.T, n *node) {
 		n.receive("n2", 1, 0)
 		n.want(t, "got 1 at 0s")
 		n.Pause()

@@ -1,0 +1,54 @@
+package nats
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"nines/adapters/host"
+)
+
+// checkTimeout limits one check, because a node that is paused or isolated never responds.
+const checkTimeout = 2 * time.Second
+
+// NodeReady returns nil if a node passes /healthz, which NATS prescribes between the nodes of an upgrade.
+func (s *Server) NodeReady(ctx context.Context, at host.Place) error {
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
+	defer cancel()
+	return s.getJSON(ctx, at, "/healthz", new(struct{}))
+}
+
+// NodeCaughtUp returns nil if a node is the leader of the stream, or if the leader lists it as a current replica.
+func (s *Server) NodeCaughtUp(ctx context.Context, at host.Place, all []host.Place) error {
+	leader := s.reigns.Newest()
+	if leader == at.Name {
+		return nil
+	}
+	i := slices.IndexFunc(all, func(p host.Place) bool { return p.Name == leader })
+	if i < 0 {
+		return errors.New("the stream has no leader")
+	}
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
+	defer cancel()
+	stream, err := s.streamAt(ctx, all[i])
+	if err != nil {
+		return err
+	}
+	if stream == nil || !slices.Contains(stream.Cluster.Replicas, streamReplica{Name: at.Name, Current: true}) {
+		return fmt.Errorf("%s does not list %s as a current replica", leader, at.Name)
+	}
+	return nil
+}
+
+// RemoveMember does nothing. The new node has the same server_name, and is therefore the same peer.
+func (*Server) RemoveMember(context.Context, host.Place, []host.Place) error { return nil }
+
+// AddMember returns the usual processes. An empty node gets its streams from the leaders.
+func (*Server) AddMember(_ context.Context, _ host.Place, _ []host.Place, usual []host.Process) ([]host.Process, error) {
+	return usual, nil
+}
+
+// PromoteMember does nothing. The new node votes from its start.
+func (*Server) PromoteMember(context.Context, host.Place, []host.Place) error { return nil }

@@ -1,0 +1,64 @@
+package redis
+
+import (
+	"context"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+
+	"nines/adapters/host"
+	"nines/bench"
+)
+
+// Status implements [nines/adapters/server.Server]. The leader is the master that the node's Sentinel
+// names, and the term is its config-epoch. There is no leader while the Sentinel considers the master
+// down, nor before it knows all other nodes, because it could not fail over yet.
+func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error) {
+	n := s.node(at)
+	text, err := n.server.Info(ctx, "replication").Result()
+	if err != nil {
+		return bench.Status{}, err
+	}
+	v, master, err := querySentinel(ctx, n.sentinel, Master)
+	if err != nil {
+		return bench.Status{}, err
+	}
+	s.masters.record(at.Name, v)
+	info := parseInfo(text)
+	named, nodes := s.nameOf(v.master)
+	out := bench.Status{Up: true, Term: v.epoch}
+	if out.Applied, err = s.positions.observe(at.Name, named, info); err != nil {
+		return bench.Status{}, err
+	}
+	out.Committed = out.Applied
+	others := strconv.Itoa(nodes - 1)
+	known := master["num-slaves"] == others && master["num-other-sentinels"] == others
+	down := strings.Contains(master["flags"], "_down") && net.JoinHostPort(master["ip"], master["port"]) == v.master
+	// A promoted node reports its new role slightly later than its Sentinel does.
+	if known && !down && (named != at.Name || info["role"] == "master") {
+		out.Leader = named
+	}
+	return out, nil
+}
+
+// nameOf returns the name of the node whose server has an address, or "", and the number of nodes.
+func (s *Server) nameOf(address string) (name string, nodes int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if i := slices.IndexFunc(s.all, func(p host.Place) bool { return p.ClientAt(Port) == address }); i >= 0 {
+		name = s.all[i].Name
+	}
+	return name, len(s.all)
+}
+
+// parseInfo parses a section of the output of INFO.
+func parseInfo(text string) map[string]string {
+	out := make(map[string]string)
+	for line := range strings.Lines(text) {
+		if name, value, ok := strings.Cut(strings.TrimSpace(line), ":"); ok {
+			out[name] = value
+		}
+	}
+	return out
+}

@@ -1,0 +1,54 @@
+package bench
+
+import (
+	"time"
+)
+
+// This file has the record of what one part of a fault did. Read it through faultrecord.Parts, which also
+// covers the results that have no such record.
+
+// A FaultPart is one call of a fault that was injected, such as the pause in pause(n1) + delay(all, 5ms). A restart or a
+// replacement has a part for each time that it took nodes away. An annotation is no part.
+type FaultPart struct {
+	Kind     string      `json:"kind"`               // "" if the fault's name is not in the fault language
+	Graceful bool        `json:"graceful,omitempty"` // the call has that option
+	Nodes    []string    `json:"nodes,omitempty"`    // those that it acted on
+	Effect   FaultEffect `json:"effect"`             // what it did to them from From until To
+	Origin   FaultOrigin `json:"origin,omitempty"`
+
+	// A fault of the target holder acts on a contender for the lock. It has no Nodes, and its Effect is Unharmed.
+	Contender       string      `json:"contender,omitempty"`        // such as c1; "" in a part that was derived
+	ContenderEffect FaultEffect `json:"contender_effect,omitempty"` // Stopped, Paused or CutOff, from From until To
+
+	// From <= To <= End. For a fault that is no sequence and no operation, these are the Start, HealFrom and End of
+	// its interval. To and End are bench.Never if that time never came.
+	From time.Duration `json:"from_ns"` // when its injection began
+	To   time.Duration `json:"to_ns"`   // when its healing began
+	End  time.Duration `json:"end_ns"`  // when it was healed; in an operation, when its nodes had caught up
+
+	// Approximate means that the part acted on at most these nodes, within these times. Its Effect is then neither
+	// Stopped nor Paused, so that no caller takes a bound for a fact.
+	Approximate bool `json:"approximate,omitempty"`
+}
+
+// An FaultOrigin says why a part was injected.
+type FaultOrigin string
+
+// The origins.
+const (
+	OriginScheduled   FaultOrigin = ""        // it is the fault of its step, or a part of that
+	OriginTriggered   FaultOrigin = "trigger" // a step of an operation triggered it
+	OriginPreparatory FaultOrigin = "stage"   // it prepared the cluster for the episode, so the fault's text does not have it
+)
+
+// Class returns what the analysis assumes about the part.
+func (p FaultPart) Class() FaultClass { return FaultClassWith(p.Kind, p.Graceful) }
+
+// Approximated returns the part with its nodes and times marked as mere bounds.
+func (p FaultPart) Approximated() FaultPart {
+	p.Approximate = true
+	if p.Effect == EffectStopped || p.Effect == EffectPaused {
+		p.Effect = EffectUnsteady
+	}
+	return p
+}

@@ -1,0 +1,7 @@
+//go:build !linux
+
+package reconnect
+
+import "net"
+
+func read(*net.TCPConn) TCPState { return TCPState{} }
