@@ -1,5 +1,5 @@
 # Needs Go, git and make, and the Go module proxy for the first build. The race detector also needs a C compiler.
-# make help lists the targets. Those that need more than one command are written in Go, in internal/test/task.
+# make help lists the targets. Those that need more than one command are written in Go, in testbed/task.
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
@@ -41,7 +41,7 @@ TASK := .test/task -go '$(GO)'
 
 .PHONY: task
 task:
-	@$(GO) build -o .test/task ./internal/test/task
+	@$(GO) build -o .test/task ./testbed/task
 
 .PHONY: help
 help: ## list the targets
@@ -73,7 +73,7 @@ release: task ## build static binaries for TARGETS, with checksums, in dist (eac
 module: task ## set the module path of a fork: make module PATH=example.org/you/nines
 	@$(TASK) module $(MODULE)
 
-# Testing. internal/test/task/suites.go says what each of these targets runs.
+# Testing. testbed/task/suites.go says what each of these targets runs.
 
 test: ## run the tests that need only Go, except the slow ones and the random searches for planted bugs
 check: ## lint and test all modules, with the slow tests; Go's cache skips the packages that your changes cannot affect
@@ -83,7 +83,7 @@ lint: ## run gofmt, go vet, staticcheck and go mod tidy, changing nothing
 race: ## run the concurrent packages' tests with the race detector
 integration: ## make test, and then the tests that need real servers, namespaces, SSH, a browser or the git history
 bench-once: ## run every benchmark once at a small size, to check that it works
-submodules: ## lint and test bench/peers, contrib/dragonboat and testbed/kubernetes
+submodules: ## lint and test testbed/peers, contrib/dragonboat and testbed/kubernetes
 accuracy: ## run the checks of timing accuracy, before results are published (40 minutes on an idle machine)
 
 .PHONY: $(SUITES) accuracy
@@ -117,11 +117,11 @@ samples: ## make docs, plus the live samples and the screenshot (needs etcd, Red
 
 .PHONY: tables
 tables: ## regenerate the tables in the docs from results/reference
-	@$(GO) run ./internal/test/publish -tables
+	@$(GO) run ./testbed/publish -tables
 
 .PHONY: charts
 charts: ## draw the charts of results/reference again without measuring; FROM=DIR names the raw results
-	@$(GO) run ./internal/test/publish -charts '$(or $(FROM),$(error FROM must name a directory below results/reference-work))'
+	@$(GO) run ./testbed/publish -charts '$(or $(FROM),$(error FROM must name a directory below results/reference-work))'
 
 # Measuring
 
@@ -136,8 +136,8 @@ bench-jobs: ## compare valid episodes per hour of Redis and Patroni, one trial a
 
 .PHONY: peers
 peers: ## compare nines with go-ycsb, vegeta, porcupine, etcd-io/raft and dragonboat (5 minutes)
-	@$(GO) run -C bench/peers .
+	@$(GO) run -C testbed/peers .
 
 .PHONY: reference
 reference: ## measure and publish results/reference again (over three hours on an idle machine); select with PARTS='balance peers'
-	@$(GO) run ./internal/test/publish -revision '$(or $(REV),HEAD)' -accept '$(or $(ACCEPT),0)' -flags '$(RUNFLAGS)' $(PARTS)
+	@$(GO) run ./testbed/publish -revision '$(or $(REV),HEAD)' -accept '$(or $(ACCEPT),0)' -flags '$(RUNFLAGS)' $(PARTS)

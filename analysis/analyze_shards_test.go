@@ -11,8 +11,8 @@ import (
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/internal/speed"
 	"nines/bench"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // wantAbout allows the error of a few outages at the coarsest resolution of these tests.

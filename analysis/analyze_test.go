@@ -16,8 +16,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/property"
 	"nines/results"
+	"nines/testbed/support/property"
 )
 
 const msec = time.Millisecond

@@ -13,7 +13,7 @@ import (
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/internal/verdict"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // There is an operation every second for 100 s, and those of the last 45 s are bad. The one-minute

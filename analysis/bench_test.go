@@ -15,7 +15,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
 )
 

@@ -3,8 +3,8 @@ package analysis
 import (
 	"testing"
 
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func TestNoEvidence(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 func TestMain(m *testing.M) {

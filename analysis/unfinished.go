@@ -5,7 +5,7 @@ import (
 
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/record"
-	"nines/internal/measurement/unfinished"
+	"nines/results/measure/unfinished"
 )
 
 // UnfinishedRequests returns how [Trial] counts each request that nines skipped or canceled, or sent while it could

@@ -11,9 +11,9 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/adapters/null"
+	"nines/adapters/protocol/null"
 	"nines/bench"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 	"nines/workloads"
 )
 

@@ -3,7 +3,7 @@ package bench
 import (
 	"time"
 
-	"nines/internal/base/sendwindow"
+	"nines/bench/internal/sendwindow"
 )
 
 // admit reports whether a new operation may be sent at once. p.mu must be held.

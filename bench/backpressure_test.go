@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // sharedCPU is a node that takes 20 µs for a request, and 100 µs more for the first of each session.

@@ -7,9 +7,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/adapters/null"
+	"nines/adapters/protocol/null"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // In a closed loop an operation is due when the one before it is done.

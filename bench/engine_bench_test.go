@@ -9,7 +9,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"nines/adapters/null"
+	"nines/adapters/protocol/null"
 	"nines/bench"
 	"nines/workloads"
 )

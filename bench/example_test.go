@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"nines/adapters/null"
+	"nines/adapters/protocol/null"
 	"nines/bench"
 	"nines/workloads"
 )

@@ -4,7 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"nines/internal/base/sendwindow"
+	"nines/bench/internal/sendwindow"
 )
 
 type openStream struct {

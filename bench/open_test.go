@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/adapters/null"
+	"nines/adapters/protocol/null"
 	"nines/bench"
 )
 

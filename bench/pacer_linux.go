@@ -3,7 +3,7 @@ package bench
 import (
 	"time"
 
-	"nines/internal/base/hrtimer"
+	"nines/internal/hrtimer"
 )
 
 // Precise returns a Pacer that is accurate to tens of microseconds without spinning; see package

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"nines/internal/base/sendwindow"
+	"nines/bench/internal/sendwindow"
 )
 
 // A pool holds the workers of one stream for one node. It grows when an operation is sent while all

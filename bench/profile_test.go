@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/test/golden"
-	"nines/internal/test/property"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/property"
 )
 
 // profiles has every profile shape, with analytically derived expectations.

@@ -10,8 +10,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/base/suggest"
-	"nines/internal/test/property"
+	"nines/internal/suggest"
+	"nines/testbed/support/property"
 )
 
 func TestProgress(t *testing.T) {

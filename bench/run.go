@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"nines/internal/base/hrtimer"
+	"nines/internal/hrtimer"
 )
 
 // Run drives the cluster with the configured load and returns when every operation is done. That is at

@@ -10,9 +10,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/adapters/null"
+	"nines/adapters/protocol/null"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 	"nines/workloads"
 )
 

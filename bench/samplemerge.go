@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 const flushInterval = 100 * time.Millisecond

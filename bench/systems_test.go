@@ -11,8 +11,8 @@ import (
 	"nines/adapters/link"
 	"nines/adapters/replica"
 	"nines/bench"
-	"nines/internal/run/protocols"
-	"nines/internal/run/setup"
+	"nines/bench/run/protocols"
+	"nines/bench/run/setup"
 	"nines/workloads"
 )
 

@@ -3,7 +3,7 @@ package bench
 import (
 	"time"
 
-	"nines/internal/base/sendwindow"
+	"nines/bench/internal/sendwindow"
 )
 
 // A worker performs operations on one node, opening a new session whenever the previous one is retired.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

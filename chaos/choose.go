@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // clusterState is the input to target selection. Nodes are numbered from 0.

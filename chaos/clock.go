@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 func skewClocks(ctx context.Context, t Target, f *fault, on [][]int) (Injected, error) {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A Composition documents one way to combine faults. F and G stand for faults.

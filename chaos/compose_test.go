@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // TestSequence checks that each part is healed before the next is injected, and resolves its targets

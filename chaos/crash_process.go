@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A ProcessCrasher kills one process of a node and leaves the others running.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // crashLoop kills and restarts the nodes repeatedly.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // injectDiskFailure returns an injector for disk faults that stop a node. The node is kept from

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // injectSlowDisk returns an injector for disk faults that only add latency.

@@ -51,7 +51,7 @@ package chaos
 //     the host agent, in remote.Site for SSH and privileged pods, and in kubernetes.Site. It is n/a on the others.
 //     The fake cluster of this package's tests needs it too.
 //  4. Give it words in analysis/internal/view/faultphrases.go. Without them, reports show the expression.
-//  5. If it loads the machine, tell the checks of machine noise in analysis/internal/validity and internal/explore,
+//  5. If it loads the machine, tell the checks of machine noise in analysis/internal/validity and bench/explore,
 //     which would otherwise blame the machine for its effect.
 //  6. Add it to the built-in scenario storm, or to the exceptions in bench/scenario/storm_test.go.
 //  7. Run make golden PKG=./chaos, which regenerates the tables in package bench. Some tests fail until those have

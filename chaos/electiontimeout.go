@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/quantity"
+	"nines/internal/quantity"
 )
 
 // A Timeout is a trial's minimum election timeout. It defines the unit T, so that 20T is twenty election

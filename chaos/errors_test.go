@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestInjectionFails(t *testing.T) {

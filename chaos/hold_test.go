@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A fault is healed once the unaffected nodes have served requests for Step.Hold, or after Step.For if

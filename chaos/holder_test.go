@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/faultrecord"
+	"nines/results/measure/faultrecord"
 )
 
 // fakeContenders pass the lock to the next contender one lease after a fault has hit its holder.

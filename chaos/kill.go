@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 func killNodes(ctx context.Context, t Target, f *fault, on [][]int) (Injected, error) {

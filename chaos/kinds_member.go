@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // memberKinds are the faults that change leadership or membership.

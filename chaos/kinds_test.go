@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // TestClasses checks the tables through which the analysis learns the class and the signature of each kind, and

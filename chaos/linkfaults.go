@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // linkFaults tracks the links that one fault affects, and the messages that it dropped or delayed on

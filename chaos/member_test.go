@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // TestTransferLeader: a transfer that times out is a result, and one that is refused is an error.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // checkText checks a text of an interval, such as its evidence or its error. The text must contain the

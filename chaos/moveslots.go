@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/internal/measurement/shard"
+	"nines/internal/humanize"
+	"nines/results/measure/shard"
 )
 
 const moveSlotsName = "move-slots"

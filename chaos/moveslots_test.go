@@ -9,9 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/internal/measurement/shard"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/results/measure/shard"
+	"nines/testbed/support/golden"
 )
 
 // fakeMigration moves slots of two keys each, while the leaders of both shards are up.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // failing makes an action on a node fail the given number of times, starting with call n.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // nodeHolds counts the faults that keep each node down, so that faults can overlap. The first such fault

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
+	"nines/results/measure/faultexpr"
 )
 
 // A SyntaxError reports why a text is not a valid fault.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/quantity"
+	"nines/internal/quantity"
 )
 
 // A measure is the syntax of a kind's arguments other than targets. A kind may declare its own.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
+	"nines/results/measure/faultexpr"
 )
 
 // fault checks a whole fault.

@@ -3,10 +3,10 @@ package chaos
 import (
 	"slices"
 
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
-	"nines/internal/base/suggest"
+	"nines/internal/humanize"
+	"nines/internal/suggest"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // options takes the words that may precede or follow a fault's amount, such as graceful and wait=ready.

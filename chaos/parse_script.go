@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/command"
+	"nines/internal/command"
 )
 
 // script checks the arguments of run("…", heal="…", timeout=1m) and mark("…").

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
+	"nines/results/measure/faultexpr"
 )
 
 // targets checks the targets in the syntax of the fault's kind.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/faultrecord"
+	"nines/results/measure/faultrecord"
 )
 
 // A partLog records what each call of a fault did. One goroutine uses it at a time: the one that injects or heals.

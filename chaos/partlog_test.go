@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/faultexpr"
-	"nines/internal/measurement/faultrecord"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/results/measure/faultexpr"
+	"nines/results/measure/faultrecord"
 )
 
 // describeParts returns text such as "pause n1 paused 1s-5s".

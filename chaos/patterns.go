@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A pattern returns the links that a fault cuts, and a description of the resulting topology.

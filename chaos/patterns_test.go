@@ -9,7 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // reach returns the nodes that each node reaches, including itself, when the given links are cut.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // slowPods is a cluster whose pods take some time to be replaced, and that postpones faults at first.

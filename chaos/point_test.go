@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 var prepared = Point{Name: "prepared", Node: "n3", Coordinator: "n2", Participants: []string{"n2", "n3"}, Txn: 17}

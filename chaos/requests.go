@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // maxRequests keeps the count far from overflowing.

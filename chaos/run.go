@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // Config configures [Run].

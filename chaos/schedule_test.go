@@ -8,8 +8,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/internal/test/golden"
-	"nines/internal/test/property"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/property"
 )
 
 const s = time.Second

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/command"
-	"nines/internal/base/faultexpr"
+	"nines/internal/command"
+	"nines/results/measure/faultexpr"
 )
 
 // A script holds the arguments of a user-defined fault: run("…") or mark("…").

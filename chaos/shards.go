@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/internal/base/suggest"
-	"nines/internal/measurement/shard"
+	"nines/internal/humanize"
+	"nines/internal/suggest"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // Leaders, terms, log positions and majorities belong to one shard. A target that depends on them refers to the shard

@@ -9,10 +9,10 @@ import (
 	"testing/synctest"
 
 	"nines/bench"
-	"nines/internal/measurement/faultrecord"
-	"nines/internal/measurement/shard"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/results/measure/faultrecord"
+	"nines/results/measure/shard"
+	"nines/testbed/support/golden"
 )
 
 // sharded is a fake of 7 nodes. n7 is in no shard, and the terms and log positions of the shards differ widely.

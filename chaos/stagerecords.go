@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/faultexpr"
-	"nines/internal/measurement/faultrecord"
+	"nines/results/measure/faultexpr"
+	"nines/results/measure/faultrecord"
 )
 
 // recordStage adds the stage that has just been injected to the interval of a long sequence.

@@ -3,7 +3,7 @@ package chaos
 import (
 	"testing"
 
-	"nines/internal/measurement/faultrecord"
+	"nines/results/measure/faultrecord"
 )
 
 // The record of an injection says which nodes each target stood for. The fake cluster's leader is n1.

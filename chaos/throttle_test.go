@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // Throttle makes the fake's nodes use their whole quota, but at most half a CPU.

@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A phaseIterator returns a fault's next phase and its delay after the previous one. ok is false if

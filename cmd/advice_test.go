@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"nines/analysis/claims"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // TestAdvice checks that the sentences of the README's advice are claims which measurements support.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
 )
 
 // TestAgents checks that two agent processes together generate the scenario's load, and that it is

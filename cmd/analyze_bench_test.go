@@ -12,7 +12,7 @@ import (
 
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // registersCSV writes a linearizable history of n sequential operations as CSV, with 30 sessions, 3

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/results/history"
+	"nines/testbed/support/clitest"
 )
 
 // TestCommandsReadEachOther passes what each command writes to every command that takes it. It does not run in

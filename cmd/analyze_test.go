@@ -12,12 +12,12 @@ import (
 	"nines/analysis"
 	"nines/analysis/report"
 	"nines/bench"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/test/golden"
 	"nines/results"
 	"nines/results/history"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // tenOperations is a history with one operation every 100 ms. The sixth is slow, the seventh is

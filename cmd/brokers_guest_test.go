@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters/server/servertest"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/command"
-	"nines/internal/test/dbtest"
+	"nines/internal/command"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/dbtest"
+	"nines/testbed/support/servertest"
 )
 
 // wantBrokerRefusal runs a command that a broker must refuse for a cause, and returns the error.

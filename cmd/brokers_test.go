@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"nines/adapters/host/sandbox"
-	"nines/adapters/server/servertest"
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/dbtest"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/dbtest"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/servertest"
 )
 
 // lightBrokerRun returns the arguments of one trial of the scenario brokers, with a light load.

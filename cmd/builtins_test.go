@@ -9,14 +9,14 @@ import (
 	"nines/adapters/host/sandbox"
 	"nines/analysis"
 	"nines/analysis/report"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/run"
 	"nines/cmd/internal/runner"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // TestBuiltins checks that every built-in scenario is valid and has a description.

@@ -13,11 +13,11 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
 	"nines/results"
 	"nines/results/history"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 	"nines/workloads"
 )
 

@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters"
 	"nines/adapters/host"
 	"nines/adapters/server"
-	"nines/adapters/server/servertest"
 	"nines/bench"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/check/syscheck"
-	"nines/cmd/internal/clitest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/servertest"
 )
 
 // The nodes of this system file run after a restart, but respond only with status 503.
@@ -27,11 +27,11 @@ func TestNodeThatNeverServesAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sys, err := adapters.FromFile(file, text)
+	sys, err := registry.FromFile(file, text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := sys.Launch(adapters.Launch{Settings: map[string]string{}})
+	s, err := sys.Launch(registry.Launch{Settings: map[string]string{}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,12 +15,12 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	initcmd "nines/cmd/internal/init"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // starterFile saves the output of nines init system, after the replacements, and returns its path.

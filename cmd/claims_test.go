@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"nines/analysis/claims"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // tinyScenario runs in virtual time. Paxos recovers from its fault, and the single node does not.

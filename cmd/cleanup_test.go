@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
+	"nines/testbed/support/clitest"
 )
 
 // A standaloneCase is one product, and the commands that create and list data of its user.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/calibrate"
@@ -37,9 +38,8 @@ import (
 	"nines/cmd/internal/trialproc"
 	"nines/cmd/internal/version"
 	"nines/cmd/internal/watch"
-	"nines/internal/base/redact"
-	"nines/internal/base/suggest"
-	"nines/internal/run/assembly"
+	"nines/internal/redact"
+	"nines/internal/suggest"
 )
 
 type cli struct {

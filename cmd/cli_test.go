@@ -9,11 +9,11 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 func TestHelp(t *testing.T) {

@@ -14,10 +14,10 @@ import (
 
 	"nines/analysis/compare"
 	"nines/bench"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // toyRun creates the results directory of a synthetic service. Each system gets one trial for each

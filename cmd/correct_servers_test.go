@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/cmd/internal/clitest"
+	"nines/testbed/support/clitest"
 )
 
 // TestCorrectServersAreNotAccused runs servers in situations that are easily mistaken for their failure.

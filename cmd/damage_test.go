@@ -14,13 +14,13 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/scorecard"
 	"nines/analysis/threshold"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // A damage deletes, cuts or changes one file, or drops a trial.

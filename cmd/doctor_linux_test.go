@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/doctor"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // TestDoctorWithNothingInstalled runs nines doctor as an ordinary user with an empty PATH.

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 const contendedKey = `{time: virtual, links: 3-region, load: {rate: 100, policy: round-robin}, workload: {name: register, reads: 0},

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/exit"
+	"nines/testbed/support/clitest"
 )
 
 // Every binary is a script that leaves a file in the home directory, which must stay empty.
@@ -21,7 +21,7 @@ func TestDryRunRunsNoServer(t *testing.T) {
 	write(t, file, "{format: 1, name: db, version: db version, init: db init, processes: db, client: {driver: db drive}}")
 	programs := []string{"db", "go", "rabbitmqctl", "mariadb-install-db", "mongos", "mkdir", "true"}
 	systems := []string{"{system: " + file + ", args: [--peer=x]}"}
-	for _, s := range adapters.Servers() {
+	for _, s := range registry.Servers() {
 		programs = append(programs, s.Program.Name)
 		if s.Name != "rabbitmq" { // it has only the workload of the scenario brokers
 			systems = append(systems, s.Name)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/clitest"
+	"nines/testbed/support/clitest"
 )
 
 // TestServersIgnoreTheEnvironment runs Patroni with variables that would move its data directory and

@@ -12,15 +12,15 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/claims"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/redact"
-	"nines/internal/run/assembly"
-	"nines/internal/test/testenv"
+	"nines/internal/redact"
+	"nines/internal/testenv"
 )
 
 // An example is a command line that a reader may copy.

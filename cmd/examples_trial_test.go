@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/cmd/internal/run"
-	"nines/internal/run/assembly"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // tryTrial runs the first trial of a scenario in virtual time, with a low rate and fewer repetitions. It

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"nines/adapters/host/sandbox"
-	"nines/cmd/internal/clitest"
+	"nines/bench/explore"
 	"nines/cmd/internal/exit"
-	"nines/internal/explore"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
 )
 
 // The search measures how fast a node of another language fails over, and the first classic schedule shows its stale reads.

@@ -10,14 +10,14 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/clitest"
+	"nines/bench/explore"
 	"nines/cmd/internal/exit"
 	explorecmd "nines/cmd/internal/explore"
 	"nines/cmd/internal/runner"
-	"nines/internal/explore"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 func searchIn(t *testing.T, dir string) explore.State {

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/bench/run/setup"
 	"nines/bench/trial"
 	"nines/cmd/internal/exit"
-	"nines/internal/run/setup"
 	"nines/results"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
+	"nines/testbed/support/clitest"
 )
 
 // untilServed is the timing of a fault that is healed a second after the other nodes serve requests,

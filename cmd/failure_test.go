@@ -13,17 +13,17 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/bench/run/assembly"
+	"nines/bench/run/setup"
 	"nines/bench/trial"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/run/assembly"
-	"nines/internal/run/setup"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // TestSystemPanics checks that a trial whose system panics is kept with the reason, the stack traces and

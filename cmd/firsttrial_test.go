@@ -5,9 +5,9 @@ import (
 	"testing/synctest"
 
 	"nines/bench"
+	"nines/bench/run/assembly"
 	"nines/bench/trial"
 	"nines/cmd/internal/run"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

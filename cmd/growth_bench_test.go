@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // BenchmarkGrowth runs nines end to end and scales one dimension at a time by ten, to show where CPU

@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters"
 	"nines/analysis"
 	"nines/bench"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/list/listing"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
 	"nines/workloads"
 )
 
@@ -23,7 +23,7 @@ var allWorkloads = flag.Bool("all-workloads", false, "run every server with ever
 // TestServersScenario checks the same for the servers that it fails over.
 func TestHealthyServers(t *testing.T) {
 	clitest.Slow(t)
-	forHealthyServers(t, !*allWorkloads, func(t *testing.T, server adapters.System, w workloads.Entry) {
+	forHealthyServers(t, !*allWorkloads, func(t *testing.T, server registry.System, w workloads.Entry) {
 		t.Parallel()
 		wantDefiniteOutcomes(t, runHealthy(t, server, w), bench.Never)
 	})
@@ -47,15 +47,15 @@ func wantDefiniteOutcomes(t *testing.T, r *watchRecord, until time.Duration) {
 // TestAccuracyHealthyServers allows no unknown outcome at all.
 func TestAccuracyHealthyServers(t *testing.T) {
 	testenv.Accuracy(t)
-	forHealthyServers(t, false, func(t *testing.T, server adapters.System, w workloads.Entry) {
+	forHealthyServers(t, false, func(t *testing.T, server registry.System, w workloads.Entry) {
 		if r := runHealthy(t, server, w); r.Counts.Unknown > 0 {
 			t.Errorf("outcomes %+v, want none that is unknown", r.Counts)
 		}
 	})
 }
 
-func forHealthyServers(t *testing.T, onlyWithoutFailover bool, test func(*testing.T, adapters.System, workloads.Entry)) {
-	for _, server := range adapters.Servers() {
+func forHealthyServers(t *testing.T, onlyWithoutFailover bool, test func(*testing.T, registry.System, workloads.Entry)) {
+	for _, server := range registry.Servers() {
 		if onlyWithoutFailover && failsOver(server) {
 			continue
 		}
@@ -71,7 +71,7 @@ func forHealthyServers(t *testing.T, onlyWithoutFailover bool, test func(*testin
 }
 
 // runHealthy runs a short trial without faults, and checks its verdict and its replicas.
-func runHealthy(t *testing.T, server adapters.System, w workloads.Entry) *watchRecord {
+func runHealthy(t *testing.T, server registry.System, w workloads.Entry) *watchRecord {
 	dir := filepath.Join(t.TempDir(), "run")
 	args := []string{"run", "servers", "--out", dir, "--duration", "2s", "--systems", server.Name,
 		"--set", "matrix=", "--set", "faults=[]", "--set", "warmup=0s", "--set", "probes.rate=5", "--set", "workload={name: " + w.Name + "}"}
@@ -104,13 +104,13 @@ func wantCorrect(t *testing.T, r *watchRecord) {
 
 // hasCASRace reports whether the installed server lets two concurrent compare-and-swaps both succeed, as
 // NATS does before 2.9.21: see docs/known-defects.md. Only a single client is then certain to see no violation.
-func hasCASRace(t *testing.T, s adapters.System) bool {
+func hasCASRace(t *testing.T, s registry.System) bool {
 	t.Helper()
 	return s.Name == "nats" && isOlder(t, s, "v2.9.21")
 }
 
 // isOlder reports whether the installed server is older than a release.
-func isOlder(t *testing.T, s adapters.System, release string) bool {
+func isOlder(t *testing.T, s registry.System, release string) bool {
 	t.Helper()
 	path, err := s.Program.Find("", "")
 	if err != nil {

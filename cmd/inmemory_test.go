@@ -8,9 +8,9 @@ import (
 	"nines/analysis"
 	"nines/analysis/report"
 	"nines/bench"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/console"
-	"nines/internal/run/assembly"
+	"nines/testbed/support/clitest"
 )
 
 // simulateTrial runs a trial in virtual time in this process, and analyzes it without writing its history.

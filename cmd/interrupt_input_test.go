@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/trialproc"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // Each command reads a named pipe that never ends, and gets one SIGTERM.

@@ -13,19 +13,19 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters"
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/stats"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
+	"nines/testbed/support/clitest"
 )
 
 // TestJobsResume kills a run while two Redis trials run at once, and resumes it.
 func TestJobsResume(t *testing.T) {
 	clitest.Slow(t)
-	redis, err := adapters.Lookup("redis")
+	redis, err := registry.Lookup("redis")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A jobObject has the fields of the printed objects that the tests read.

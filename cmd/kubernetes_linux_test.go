@@ -13,11 +13,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"nines/cmd/internal/clitest"
+	"nines/adapters/host/kube"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/kube"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
 )
 
 // onTerminal runs a command line on a pseudo-terminal at which the user types the given text.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestManifestsOfScenarioFile(t *testing.T) {

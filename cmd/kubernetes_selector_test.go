@@ -11,11 +11,11 @@ import (
 	"strings"
 	"testing"
 
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/runner"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // Every system that takes endpoints can have its pods selected. A dry run lists them and changes nothing.

@@ -10,7 +10,7 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/k8s"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // make kubernetes checks what a real cluster does with these objects.

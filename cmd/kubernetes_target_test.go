@@ -15,8 +15,8 @@ import (
 
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/runner"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 const createJob = "POST /apis/batch/v1/namespaces/lab/jobs"

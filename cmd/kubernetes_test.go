@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/run"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // TestSelector checks that nothing is created for an existing cluster, and that it gets no load unless

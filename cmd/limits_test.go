@@ -6,7 +6,7 @@ import (
 
 	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A command that asks for more than any machine has is refused before it creates anything.

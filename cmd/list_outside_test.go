@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters/raft"
+	"nines/adapters/protocol/raft"
 	"nines/adapters/replica"
 	"nines/adapters/system"
 )

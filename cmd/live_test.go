@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
+	"nines/testbed/support/clitest"
 )
 
 // liveClient keeps no connections, so that a request fails once the page is no longer served.

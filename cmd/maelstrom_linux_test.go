@@ -12,10 +12,10 @@ import (
 
 	"nines/adapters/host/sandbox"
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/run"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // runNode runs a Python node of testdata/maelstrom, and returns the summary with its lines joined.

@@ -19,11 +19,11 @@ import (
 	"nines/adapters/host/ssh"
 	"nines/adapters/server/pg2pc"
 	"nines/adapters/system"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
-	"nines/internal/run/assembly"
 )
 
 // Main runs the command in [os.Args], and exits the process. Call it first in main, because nines starts its

@@ -19,10 +19,10 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/run"
-	"nines/internal/base/environ"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/environ"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // TestMain acts as nines when a test, or a run in a test, starts this binary with a command.

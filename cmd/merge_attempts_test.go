@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"nines/analysis/scorecard"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
 )
 

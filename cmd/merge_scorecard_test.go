@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"nines/analysis/scorecard"
 	"nines/cmd/internal/exit"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
 )
 

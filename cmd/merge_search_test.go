@@ -12,11 +12,11 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/clitest"
+	"nines/bench/explore"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/explore"
-	"nines/internal/test/golden"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // sliceOf returns the command line of a slice, whose directory is below root.

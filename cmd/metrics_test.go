@@ -17,11 +17,11 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // TestMetrics scrapes a run of many trials. Once a trial has started, the counts of the previous one must

@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/txn"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/resultdir"
+	"nines/testbed/support/clitest"
 )
 
 // wantApplicationFollowed checks a failover of Patroni as an application behind HAProxy saw it.

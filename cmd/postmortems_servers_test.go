@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
 )
 
 // replayOnServers runs the outage and the remedy of a scenario. prefix is what their labels start with.

@@ -9,13 +9,13 @@ import (
 
 	"nines/adapters/host/sandbox"
 	"nines/analysis/claims"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/claimsfile"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/run/assembly"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // Each scenario of the family claims both an outage and a remedy, and needs no server.

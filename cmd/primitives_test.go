@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters/server/servertest"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/servertest"
 )
 
 func TestPrimitivesRefused(t *testing.T) {

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/dbtest"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/dbtest"
 )
 
 // useAsGuest runs a watch, a run and a cleanup with the credentials.

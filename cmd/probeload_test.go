@@ -5,12 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/run"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // oneLine undoes the wrapping of output.

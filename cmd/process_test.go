@@ -14,12 +14,12 @@ import (
 	"testing"
 	"time"
 
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // shortRunArgs returns the arguments for trials of about a second, with just enough requests for a p99. A

@@ -10,10 +10,10 @@ import (
 
 	"nines/analysis/project"
 	"nines/analysis/report"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // TestProjectOutages projects outages from a CSV file. The expected values are derived in TestFormulas

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters/server/servertest"
-	"nines/cmd/internal/clitest"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/servertest"
 )
 
 // A faultyProxy is one TCP address in front of a server, such as a load balancer or a virtual IP.

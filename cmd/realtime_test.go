@@ -9,12 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters/raft"
+	"nines/adapters/protocol/raft"
 	"nines/adapters/replica"
 	"nines/adapters/system"
+	"nines/analysis/scorecard"
 	"nines/cmd/internal/exit"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
 )
 

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
 )
 
 // The manual's script must agree with the report, to within the resolution of each outage.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
+	"nines/testbed/support/clitest"
 )
 
 func TestRedisClusterSizes(t *testing.T) {

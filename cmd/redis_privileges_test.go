@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/nodetest"
 )
 
 // documentedRules returns the ACL rules that the manual lists for some purposes.

@@ -9,10 +9,10 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // TestSentinelMissesFailoverAfterPause runs the documented scenario, which waits out the 30 s of TILT mode.

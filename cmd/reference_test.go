@@ -10,7 +10,7 @@ import (
 
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/reference"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // TestReferencePages checks that docs/reference matches the code. make docs runs it with -rewrite.

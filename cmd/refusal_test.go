@@ -11,12 +11,12 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters/server/servertest"
-	"nines/cmd/internal/clitest"
+	"nines/adapters/existing/refusal"
 	"nines/cmd/internal/exit"
-	"nines/internal/existing/refusal"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/servertest"
 )
 
 // credentialsFile writes a file for --credentials.

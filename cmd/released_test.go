@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/explore"
+	"nines/testbed/support/clitest"
 )
 
 // The recorded command names the scenario as quickstart@ccfdddda, and the scenario has disk.bandwidth: 0. A new run

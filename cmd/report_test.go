@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"nines/analysis/episodes"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // TestReportAgain compares a virtual-time run with itself, and then with a copy that is labeled as real time,

@@ -11,14 +11,14 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/setup"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/run/setup"
-	"nines/internal/test/golden"
-	"nines/internal/test/noise"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/noise"
 )
 
 // TestInterruptedWhileReading resumes a complete run and interrupts it while it reloads the trials. The

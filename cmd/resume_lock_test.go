@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/runner"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // locked creates a run of null whose lock is held, as if by another process.

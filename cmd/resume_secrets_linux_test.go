@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
+	"nines/testbed/support/clitest"
 )
 
 func TestResumeAsksForSecrets(t *testing.T) {

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // TestResume kills all processes of a run during its second trial. Resuming must run that trial again,

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
-	"nines/internal/run/assembly"
+	"nines/bench/run/assembly"
+	"nines/testbed/support/clitest"
 )
 
 type stormPolicy struct {

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/sleep"
-	"nines/internal/test/testenv"
+	"nines/internal/sleep"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
 )
 
 // storeFlaws say how a [flawedStore] behaves.

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/golden"
 )
 
 var live = flag.Bool("live", false, "with -rewrite, also regenerate the live samples and the screenshots in the docs")

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestSaturateRefuses(t *testing.T) {

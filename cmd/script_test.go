@@ -15,9 +15,9 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"nines/cmd/internal/exit"
-	"nines/internal/base/environ"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/environ"
+	"nines/internal/testenv"
+	"nines/testbed/support/golden"
 )
 
 // TestScript runs the scripts in testdata/script, each in an empty directory. $TESTDATA is the directory

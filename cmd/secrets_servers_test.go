@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
+	"nines/testbed/support/clitest"
 )
 
 // configured writes a scenario whose servers have secrets in args, env, and each form of config.

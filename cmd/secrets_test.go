@@ -17,14 +17,14 @@ import (
 	"syscall"
 	"testing"
 
-	"nines/adapters/server/servertest"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/servertest"
 )
 
 // canary is part of every secret in these tests, and of nothing else.

@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters"
 	"nines/analysis"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/chaos"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/run/assembly"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
 )
 
 // shortTimeouts has an entry for each server. fields customizes the server through args, env or config,
@@ -54,13 +54,13 @@ func TestAccuracyOfServersScenario(t *testing.T) {
 }
 
 // failsOver reports whether TestServersScenario runs a server. For brokers, see TestBrokersScenario.
-func failsOver(sys adapters.System) bool {
+func failsOver(sys registry.System) bool {
 	return (sys.Caps&chaos.CanLead != 0 || sys.FileText() != nil) && !assembly.OnlyMessages(&sys, sys.Effective(nil))
 }
 
 // hasShards reports whether a server has replicated shards. Those have failover tests of their own, because this
 // one recounts the downtime from all probes together.
-func hasShards(t *testing.T, sys adapters.System) bool {
+func hasShards(t *testing.T, sys registry.System) bool {
 	t.Helper()
 	p, err := sys.Prepare(sys.Effective(nil))
 	if err != nil {
@@ -76,7 +76,7 @@ func failOverEachServer(t *testing.T, check func(t *testing.T, server string, do
 		t.Fatal(err)
 	}
 	env := []string{"PATH=" + noGo + string(os.PathListSeparator) + os.Getenv("PATH")}
-	for _, sys := range adapters.Servers() {
+	for _, sys := range registry.Servers() {
 		if failsOver(sys) && !hasShards(t, sys) {
 			t.Run(sys.Name, func(t *testing.T) {
 				needsServer(t, sys)
@@ -88,7 +88,7 @@ func failOverEachServer(t *testing.T, check func(t *testing.T, server string, do
 }
 
 // failOver runs and checks a trial with one fault, and returns its write downtime.
-func failOver(t *testing.T, sys adapters.System, env []string) time.Duration {
+func failOver(t *testing.T, sys registry.System, env []string) time.Duration {
 	short, ok := shortTimeouts[sys.Name]
 	if !ok {
 		t.Fatal("add this server to shortTimeouts")
@@ -139,7 +139,7 @@ func failOver(t *testing.T, sys adapters.System, env []string) time.Duration {
 
 // mayDivergeAfterCrash reports whether a killed leader of the installed server can rejoin with different data.
 // https://github.com/nats-io/nats-server/issues/5644 shows that for NATS 2.10.17, and Debian 12 has 2.9.10.
-func mayDivergeAfterCrash(t *testing.T, sys adapters.System) bool {
+func mayDivergeAfterCrash(t *testing.T, sys registry.System) bool {
 	t.Helper()
 	return sys.Name == "nats" && isOlder(t, sys, "v2.10.18")
 }

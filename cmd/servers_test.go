@@ -6,14 +6,14 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters"
 	"nines/adapters/host/sandbox"
 	"nines/analysis"
 	"nines/bench"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // TestServerThatIsMissing checks a server that is not installed. As the only system, it is an error that
@@ -37,7 +37,7 @@ func TestServerThatIsMissing(t *testing.T) {
 }
 
 // needsServer skips a test if a server cannot run here, and says what is missing.
-func needsServer(t *testing.T, s adapters.System) {
+func needsServer(t *testing.T, s registry.System) {
 	t.Helper()
 	_, err := s.Program.Find("", "")
 	testenv.Require(t, err)
@@ -51,7 +51,7 @@ func needsServer(t *testing.T, s adapters.System) {
 // needsSystem is [needsServer] for the name of a built-in system.
 func needsSystem(t *testing.T, name string) {
 	t.Helper()
-	s, err := adapters.Lookup(name)
+	s, err := registry.Lookup(name)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/assembly"
+	"nines/bench/run/protocols"
 	"nines/cmd/internal/exit"
-	"nines/internal/run/assembly"
-	"nines/internal/run/protocols"
-	"nines/internal/test/golden"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // The scenario has each negative control with and without its bug.

@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"nines/adapters/host/ssh/sshtest"
-	"nines/adapters/server/servertest"
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/servertest"
 )
 
 // needsMachines skips a test if the local SSH test machines cannot be created.

@@ -12,13 +12,13 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters"
 	"nines/adapters/host"
 	"nines/adapters/server/patroni"
-	"nines/adapters/server/servertest"
-	"nines/cmd/internal/clitest"
-	"nines/internal/test/dbtest"
-	"nines/internal/test/testenv"
+	"nines/bench/run/registry"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/dbtest"
+	"nines/testbed/support/servertest"
 )
 
 // A standalone is a single real server on loopback, which stands in for a user's cluster.
@@ -146,7 +146,7 @@ func standaloneNATS(t *testing.T) *standalone {
 }
 
 func standaloneZooKeeper(t *testing.T) *standalone {
-	sys, err := adapters.Lookup("zookeeper")
+	sys, err := registry.Lookup("zookeeper")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // TestStorm runs the built-in scenario storm on both Raft libraries, with each fault shortened to a

@@ -9,13 +9,13 @@ import (
 	"testing"
 
 	"nines/adapters/host/ssh/sshtest"
-	"nines/adapters/server/servertest"
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/run/assembly"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/servertest"
 )
 
 // The commands that read results run nothing that a system file names, and do not need the file.

@@ -8,12 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters/server/servertest"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/servertest"
 )
 
 // tokenStore copies the system file of a server that needs .Secret and a captured token, with replacements.

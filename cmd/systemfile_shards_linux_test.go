@@ -10,9 +10,9 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
+	"nines/testbed/support/clitest"
 )
 
 func writeSystemFile(t *testing.T, text []byte) string {

@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // toleranceArgs returns the arguments for a three-node trial of each system. The faults kill groups of

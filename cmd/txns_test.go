@@ -6,10 +6,10 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // A transactional run records each transaction, and its checks reach a verdict. In a sharded system,

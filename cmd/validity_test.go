@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // runScenario runs a scenario with one system, and returns the summary of its trial.

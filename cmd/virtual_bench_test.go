@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/cmd/internal/resultdir"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
 )
 

@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // recordedSummary reads the analysis that a command wrote for a trial.

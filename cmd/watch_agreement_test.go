@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 func TestWatchGivesOneAnswer(t *testing.T) {

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/noise"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/noise"
 )
 
 // These tests cover the behaviors of single products that a watch must not get wrong.

@@ -12,16 +12,16 @@ import (
 	"testing"
 	"time"
 
+	"nines/adapters/existing/footprint"
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/trialproc"
 	"nines/cmd/internal/watch"
-	"nines/internal/existing/footprint"
-	"nines/internal/test/golden"
-	"nines/internal/test/noise"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/noise"
 )
 
 // awaitCheckpoint waits until a watch has saved its state for the first time.

@@ -18,10 +18,10 @@ import (
 	"nines/adapters/replica"
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
-	"nines/adapters/server/servertest"
 	"nines/bench"
-	"nines/cmd/internal/clitest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/servertest"
 )
 
 // An etcdCluster is a real etcd cluster with existing keys. It stands in for a user's cluster.

@@ -17,9 +17,9 @@ import (
 	"testing"
 	"time"
 
-	"nines/cmd/internal/clitest"
-	"nines/internal/existing/reconnect"
-	"nines/internal/test/testenv"
+	"nines/adapters/existing/reconnect"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
 )
 
 // startHAProxy balances over two backends, with default retries and no health checks. It returns the URL of each

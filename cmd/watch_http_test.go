@@ -15,12 +15,12 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/project"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/prober"
 	"nines/cmd/internal/watch"
-	"nines/internal/test/noise"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/noise"
 )
 
 // A flakyServer is an HTTP server that responds with status 503 while the test says so.

@@ -14,9 +14,9 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // TestWatchHTTP2 checks that probes negotiate HTTP/2 with a private CA, that new-connection probes do not

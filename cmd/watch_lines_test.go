@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"nines/cmd/internal/prober"
-	"nines/internal/base/humanize"
-	"nines/internal/measurement/outage"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/outage"
 )
 
 // This file parses the live lines of a watch. Its patterns are derived from what the prober prints for

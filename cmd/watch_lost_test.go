@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/cmd/internal/clitest"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // TestWatchLost promotes a replica while clients keep writing to the old master, which then becomes a

@@ -12,8 +12,8 @@ import (
 
 	"nines/bench"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // BenchmarkLongWatch measures the peak resident memory of nines report for a watch of 24 hours at the default rate.

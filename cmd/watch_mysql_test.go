@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/cmd/internal/clitest"
-	"nines/internal/test/dbtest"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/dbtest"
 )
 
 // TestWatchMySQLGroup watches a replication group that nines did not start, as users with the documented privileges.

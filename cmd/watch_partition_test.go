@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters/server/servertest"
 	"nines/bench"
 	"nines/chaos"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/watch"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/servertest"
 )
 
 // TestWatchCut isolates the leader of a real cluster from its peers, while clients can reach all nodes.

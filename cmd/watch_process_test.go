@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/trialproc"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // A watchProcess is nines running as a child process until the test stops it. A test waits for what it

@@ -8,11 +8,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/adapters/server/servertest"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/servertest"
 )
 
 // wantNothingStarted checks that a command is refused, without leaving files or printing a secret.

@@ -15,14 +15,14 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters"
 	"nines/adapters/host"
 	"nines/adapters/server/patroni"
-	"nines/adapters/server/servertest"
 	"nines/adapters/server/zookeeper"
-	"nines/cmd/internal/clitest"
-	"nines/internal/test/dbtest"
-	"nines/internal/test/testenv"
+	"nines/bench/run/registry"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/dbtest"
+	"nines/testbed/support/servertest"
 )
 
 // A backend is a single server that stands in for a user's service.
@@ -44,7 +44,7 @@ func portOf(address string) string {
 
 // findServer returns the binary of a system's server.
 func findServer(t *testing.T, name string) string {
-	sys, err := adapters.Lookup(name)
+	sys, err := registry.Lookup(name)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 const acceptUnknownQuota = "--accept-unknown-quota"

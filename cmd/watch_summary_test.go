@@ -8,8 +8,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/report"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // TestSummaryShowsRecordedFacts checks the notes on facts whose recording only tests in real time can show.

@@ -18,11 +18,11 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // TestWatchHTTPRequests checks that every --http target gets the request as described, and that the

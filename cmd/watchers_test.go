@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/clitest"
 )
 
 // runWatchers runs one trial, whose timing the machine's noise may make invalid.

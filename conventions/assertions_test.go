@@ -40,7 +40,7 @@ const optionalFile = "adapters/server/clientfuncs.go"
 
 func TestOptionalFuncs(t *testing.T) { reportViolations(t, optionalFuncs(ourPackages(t))) }
 
-// optionalFuncs checks what the compiler cannot: that server.Of finds the methods that are meant for it, and that no
+// optionalFuncs checks what the compiler cannot: that server.FuncsOf finds the methods that are meant for it, and that no
 // assertion looks for them instead. Clusters have methods of the same names, but those take no type of package host.
 func optionalFuncs(ps []*pkg) []string {
 	want := optionalSignatures(ps)

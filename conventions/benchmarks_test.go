@@ -13,7 +13,7 @@ import (
 	"golang.org/x/perf/benchmath"
 
 	"nines/analysis"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
 )
 

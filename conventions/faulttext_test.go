@@ -16,8 +16,8 @@ func TestOnlyFaultexprReadsFaults(t *testing.T) {
 
 // mayReadFaults are the packages that take the text of a fault apart.
 var mayReadFaults = []string{
-	"internal/base/faultexpr", // it is the parser
-	"internal/base/redact",    // it hides secrets within quotes, also in text that is not yet a valid fault
+	"results/measure/faultexpr", // it is the parser
+	"internal/redact",           // it hides secrets within quotes, also in text that is not yet a valid fault
 }
 
 var (

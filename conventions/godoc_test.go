@@ -43,7 +43,7 @@ func isInternal(dir string) bool { return slices.Contains(strings.Split(dir, "/"
 func TestExportedPackagesAreCoreOrDetails(t *testing.T) {
 	core := corePackages(t)
 	for _, p := range ourPackages(t) {
-		if p.main() || isInternal(p.dir) || p.dir == "conventions" || strings.HasPrefix(p.dir, "docs/") {
+		if p.main() || isInternal(p.dir) || p.dir == "conventions" || covers("docs/... testbed/...", p.dir) {
 			continue
 		}
 		detail := slices.ContainsFunc(p.code(), func(f *file) bool {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // newExternalModule creates a separate module with the given main package and additional go.mod lines.

@@ -8,7 +8,7 @@ import (
 )
 
 // heavy matches the registry of real servers, their hosts, and the libraries of their clients.
-var heavy = regexp.MustCompile(`^` + module + `/(adapters$|adapters/server|adapters/host/(kubernetes|ssh|sandbox|endpoints)|internal/kube)|` +
+var heavy = regexp.MustCompile(`^` + module + `/(bench/run/registry$|adapters/server|adapters/host/(kube|ssh|sandbox|endpoints))|` +
 	`k8s\.io|go\.etcd\.io/etcd|grpc|pgx|redis|mysql|mongo|nats|amqp|zookeeper`)
 
 // A user of these packages downloads and compiles everything that they import.

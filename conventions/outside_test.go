@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // followGuide writes the Go files of a part of a guide to dir, runs its commands there, and returns their output.
@@ -87,6 +87,6 @@ func TestBuildTagsOmitLibraries(t *testing.T) {
 		if strings.Contains(linked, library) {
 			t.Errorf("%s is linked despite the tag %s", library, tag)
 		}
-		runCommand(t, root, nil, "go", "build", "-tags", tag, "./internal/run/protocols")
+		runCommand(t, root, nil, "go", "build", "-tags", tag, "./bench/run/protocols")
 	}
 }

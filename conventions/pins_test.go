@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // The test module of a service is committed, so it must build in a clone at another path.

@@ -11,7 +11,7 @@ import (
 
 	load "golang.org/x/tools/go/packages"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // TestOtherPlatformsTypeCheck type-checks nines for macOS and Windows, where this test cannot run it.

@@ -7,7 +7,7 @@ import (
 )
 
 // propertyPackage seeds the property tests.
-const propertyPackage = "internal/test/property"
+const propertyPackage = "testbed/support/property"
 
 func TestPropertyTestsAreSeeded(t *testing.T) { reportViolations(t, unseededChecks(ourPackages(t))) }
 

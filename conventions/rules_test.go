@@ -9,7 +9,7 @@ import (
 // TestRulesDetectViolations runs each rule on code that follows it and on code that breaks it, to show
 // that the rule can fail.
 func TestRulesDetectViolations(t *testing.T) {
-	const withMeter = "package a\n\ntype Funcs struct{ Meter func(at host.Place) int }\nfunc (c) Meter(host.Place) (n int) {}\n"
+	const withMeter = "package a\n\ntype ClientFuncs struct{ Meter func(at host.Place) int }\nfunc (c) Meter(host.Place) (n int) {}\n"
 	for _, c := range []struct {
 		name string
 		rule func([]*pkg) []string
@@ -47,7 +47,7 @@ func TestRulesDetectViolations(t *testing.T) {
 		{"unnamed case", unnamedAssertions, "a/a.go", "package a\n\nfunc f() { switch x.(type) { case interface{ F() }: } }", "an assertion"},
 		{"optional method", optionalFuncs, optionalFile, withMeter, ""},
 		{"optional method that differs", optionalFuncs, optionalFile, withMeter + "func (d) Meter(host.Place) {}", "signature"},
-		{"optional function without a method", optionalFuncs, optionalFile, "package a\n\ntype Funcs struct{ F func() }", "no client"},
+		{"optional function without a method", optionalFuncs, optionalFile, "package a\n\ntype ClientFuncs struct{ F func() }", "no client"},
 		{"asserted optional method", optionalFuncs, optionalFile, withMeter + "type m interface{ Meter(host.Place) int }\nvar v = x.(m)", "server.FuncsOf"},
 
 		{"search in a fault", faultTextReaders, "a/a.go", "package a\n\nvar b = strings.Contains(e.Fault, k)", "a/a.go:3: strings.Contains"},
@@ -58,7 +58,7 @@ func TestRulesDetectViolations(t *testing.T) {
 		{"second parse of a record", faultTextReaders, "a/a.go", "package a\n\nvar f, _ = chaos.Parse(v.Fault)", "chaos.Parse"},
 		{"slice of a fault", faultTextReaders, "a/a.go", "package a\n\nvar kind = v.Fault[:4]", "slicing"},
 		{"list of faults", faultTextReaders, "a/a.go", "package a\n\nvar s = strings.Join(faults, ` + `)", ""},
-		{"the reader of faults", faultTextReaders, "internal/base/faultexpr/a.go", "package a\n\nvar p = strings.Split(fault, ` + `)", ""},
+		{"the reader of faults", faultTextReaders, "results/measure/faultexpr/a.go", "package a\n\nvar p = strings.Split(fault, ` + `)", ""},
 
 		{"guess of a watch", kindGuesses, "a/a.go", "package a\n\nvar w = t.Facts.MinOutage > 0", "a/a.go:3: MinOutage"},
 		{"minimum as a length", kindGuesses, "a/a.go", "package a\n\nvar short = gap < f.MinOutage", ""},

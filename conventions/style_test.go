@@ -67,13 +67,13 @@ func noOutputInLibraries(ps []*pkg) []string {
 		if p.main() || f.test || strings.HasPrefix(p.dir+"/", "cmd/") { // cmd and the packages below it implement the commands, so they may print
 			return ""
 		}
-		if p.dir == "internal/gotest" { // package testing can neither print unit metadata or a crash, nor tell if -artifacts is set
+		if p.dir == "bench/internal/gotest" { // package testing can neither print unit metadata or a crash, nor tell if -artifacts is set
 			return ""
 		}
 		if p.dir == "adapters/adaptertest" && selector(n) == "fmt.Printf" { // package testing hides the warnings of a passing test
 			return ""
 		}
-		if spec, ok := n.(*ast.ImportSpec); ok && spec.Path.Value == `"flag"` && !covers("internal/test/...", p.dir) {
+		if spec, ok := n.(*ast.ImportSpec); ok && spec.Path.Value == `"flag"` && !covers("testbed/...", p.dir) {
 			return "a library reads no flags"
 		}
 		if name := selector(n); slices.Contains(forbidden, name) {
@@ -137,15 +137,15 @@ func todoComments(ps []*pkg) []string {
 
 // noLeakTest lists the packages that start goroutines but need no leak check, each with a reason.
 var noLeakTest = map[string]string{
-	"adapters/adaptertest":             "it runs in the tests of the systems, which look",
-	"adapters/internal/sentineltest":   "it runs in the tests of the Redis clients, which check",
-	"analysis/plot":                    "WriteAll alone does, and returns when they have ended; charts take minutes with the race detector",
-	"analysis/report":                  "Write alone does, and returns when the page is made; its tests draw charts, which take minutes with the race detector",
-	"adapters/internal/jsonlines":      "Serve alone does, and runs in the tests of drivers and Maelstrom nodes, which check",
-	"docs/example/driver":              "its goroutines end with the process",
-	"internal/test/cpucosts":           "its goroutines end with the process",
-	"adapters/host/hosttest":           "it runs in the tests of hosts, which look",
-	"adapters/host/internal/namespace": "its goroutines are those of an init, and end with the process",
+	"adapters/adaptertest":               "it runs in the tests of the systems, which look",
+	"testbed/support/sentineltest":       "it runs in the tests of the Redis clients, which check",
+	"analysis/plot":                      "WriteAll alone does, and returns when they have ended; charts take minutes with the race detector",
+	"analysis/report":                    "Write alone does, and returns when the page is made; its tests draw charts, which take minutes with the race detector",
+	"adapters/server/internal/jsonlines": "Serve alone does, and runs in the tests of drivers and Maelstrom nodes, which check",
+	"docs/example/driver":                "its goroutines end with the process",
+	"testbed/cpucosts":                   "its goroutines end with the process",
+	"testbed/support/hosttest":           "it runs in the tests of hosts, which look",
+	"adapters/host/internal/namespace":   "its goroutines are those of an init, and end with the process",
 }
 
 func TestGoroutinesGuarded(t *testing.T) { reportViolations(t, goroutinesGuarded(ourPackages(t))) }

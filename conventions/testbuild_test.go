@@ -10,22 +10,24 @@ import (
 )
 
 // registry is the package that imports every system and its client library.
-const registry = "adapters"
+const registry = "bench/run/registry"
 
 // linkRegistry lists the packages whose test binaries link the registry. Each such link adds about five
 // CPU seconds to make test.
 var linkRegistry = []string{
-	"adapters",
-	"adapters/internal/outcometest",
-	"analysis/claims",
+	"bench/explore",
+	"bench/run/assembly",
+	"bench/run/registry",
 	"cmd",
 	"cmd/internal/analyze",
 	"cmd/internal/calibrate",
 	"cmd/internal/capacity",
+	"cmd/internal/claimsfile",
 	"cmd/internal/cleanup",
 	"cmd/internal/contact",
 	"cmd/internal/doctor",
 	"cmd/internal/explore",
+	"cmd/internal/k8s",
 	"cmd/internal/list/listing",
 	"cmd/internal/reference",
 	"cmd/internal/resultdir",
@@ -36,8 +38,7 @@ var linkRegistry = []string{
 	"cmd/internal/thresholdreport",
 	"cmd/internal/trialproc",
 	"cmd/internal/watch",
-	"internal/explore",
-	"internal/run/assembly",
+	"testbed/support/outcometest",
 }
 
 func TestNoRecompilation(t *testing.T) { reportViolations(t, recompilations(ourPackages(t))) }
@@ -81,7 +82,7 @@ func registryLinks(ps []*pkg, listed []string) (out []string) {
 			stale = slices.DeleteFunc(stale, func(dir string) bool { return dir == p.dir })
 		default:
 			out = append(out, fmt.Sprintf("%s: its test binary links all systems, through %s: "+
-				"use internal/run/protocols, internal/run/setup or internal/test/nodetest instead, move the test to a package "+
+				"use bench/run/protocols, bench/run/setup or testbed/support/nodetest instead, move the test to a package "+
 				"of linkRegistry in conventions/testbuild_test.go, or add this package to that list",
 				p.dir, strings.Join(chain, " -> ")))
 		}
@@ -161,14 +162,14 @@ func TestRecompilationIsDetected(t *testing.T) {
 }
 
 func TestRegistryLinksAreDetected(t *testing.T) {
-	const code = "b/b.go -> nines/adapters"
+	const code = "b/b.go -> nines/bench/run/registry"
 	for _, c := range []struct {
 		name, test string
 		listed     []string
 		want       string
 	}{
 		{"only a package without tests imports it", "a/a_test.go -> testing", nil, ""},
-		{"a test imports it", "a/a_test.go -> nines/b", nil, "a: its test binary links all systems, through b -> adapters"},
+		{"a test imports it", "a/a_test.go -> nines/b", nil, "a: its test binary links all systems, through b -> bench/run/registry"},
 		{"the tested code imports it", "b/b_test.go -> testing", nil, "b: its test binary links all systems"},
 		{"listed", "a/a_test.go -> nines/b", []string{"a"}, ""},
 		{"listed without need", "a/a_test.go -> testing", []string{"a"}, "remove it"},

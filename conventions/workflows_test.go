@@ -12,7 +12,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // A workflow has the fields of a GitHub Actions workflow that the tests read.
@@ -97,7 +97,7 @@ func goRelease(t *testing.T) string {
 func TestOneReleaseOfGo(t *testing.T) {
 	mention := regexp.MustCompile(`(?:\b[Gg]o |golang:|-go=)(1\.\d+)`)
 	for _, file := range []string{
-		"bench/peers/go.mod", "contrib/dragonboat/go.mod", "testbed/kubernetes/go.mod", "Containerfile", ".github/workflows/ci.yml",
+		"testbed/peers/go.mod", "contrib/dragonboat/go.mod", "testbed/kubernetes/go.mod", "Containerfile", ".github/workflows/ci.yml",
 		"README.md", "CONTRIBUTING.md", "docs/extending.md", "docs/guides/go-services.md",
 	} {
 		all := mention.FindAllStringSubmatch(read(t, file), -1)

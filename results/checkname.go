@@ -3,7 +3,7 @@ package results
 import (
 	"strings"
 
-	"nines/internal/base/faultexpr"
+	"nines/results/measure/faultexpr"
 )
 
 // This file words the validity checks for people. Result files name a check by what should hold, such as "enough

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // This file says which replicas differ from the others, and from which log index on.

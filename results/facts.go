@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/unfinished"
+	"nines/results/measure/unfinished"
 )
 
 // Schema is the format version of the files in a results directory. Readers reject other versions.

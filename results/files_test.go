@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/quorum"
+	"nines/results/measure/quorum"
 )
 
 // recordedTrial returns the directory of a trial with two faults, and the positions of its nodes.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A Gap is a trial that a run should have results of, and does not.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"nines/internal/base/radixsort"
+	"nines/internal/radixsort"
 )
 
 // Timed is one successful operation, for [WriteLatency].

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Machine describes the machine on which a run was made. Fields that the operating system does not

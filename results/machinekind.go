@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // This file finds the differences between the machines of trials whose results are pooled, as they are after

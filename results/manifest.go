@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/buildid"
-	"nines/internal/base/humanize"
+	"nines/internal/buildid"
+	"nines/internal/humanize"
 )
 
 // Manifest is the content of manifest.json: what a run was and how to repeat it. It is written when the

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A complete trial is kept even if the manifest cannot be written, and a resumed run finds it.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/quorum"
-	"nines/internal/base/tree"
+	"nines/internal/tree"
+	"nines/results/measure/quorum"
 )
 
 // This file brings the records of earlier releases up to date, so that no reader needs to know about those releases.

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"nines/internal/base/buildid"
+	"nines/internal/buildid"
 )
 
 // The names of the files in a results directory and in each trial's directory.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/spill"
+	"nines/results/spill"
 )
 
 // row is one row of samples.parquet. It uses only basic column types (INT64, UINT32, dictionary-encoded

@@ -16,8 +16,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/test/golden"
-	"nines/internal/test/property"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/property"
 )
 
 // some returns samples of every kind, outcome and class, with extreme values.

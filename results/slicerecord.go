@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A SliceRecord describes one slice.

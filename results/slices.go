@@ -3,7 +3,7 @@ package results
 import (
 	"cmp"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A MergedSlice is one of the slices of a run that nines merge has combined.

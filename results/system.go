@@ -3,7 +3,7 @@ package results
 import (
 	"strings"
 
-	"nines/internal/base/quorum"
+	"nines/results/measure/quorum"
 )
 
 // Design is what a system declares about how it works, so that nothing has to be inferred from its name.

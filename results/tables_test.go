@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/perf/benchfmt"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // TestBench parses the file with benchstat's own reader.

@@ -17,8 +17,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/test/golden"
-	"nines/internal/test/property"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/property"
 )
 
 // someTxns are transactions of 1 to 8 micro-operations of every kind; every

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A trial's transactions file is kept in its directory, and its facts say whether there is one.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
 )
 
 // An Entry describes one workload of the catalog.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestBadConfigs(t *testing.T) {

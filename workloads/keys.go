@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
 )
 
 // Distribution names a distribution of keys.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // FollowShards makes the probes that are created later cover the shards of a cluster. While current returns nil,

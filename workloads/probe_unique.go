@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"nines/bench"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // The final value of an overwritten key reveals only its last write. To count lost writes, probes can

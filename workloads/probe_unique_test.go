@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // Each probe write uses a new key on the next shard. Reads target the key last acknowledged by any node,

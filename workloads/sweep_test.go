@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 func TestPreloadAndFinalCoverEveryKeyOnce(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // modulo shards keys by their remainder.

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 
 	"nines/bench"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // A Workload creates the sources of a load. It is safe for concurrent use.

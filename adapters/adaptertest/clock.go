@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/base/stacks"
+	"nines/internal/stacks"
 )
 
 // A clock runs the tests of a suite in virtual time, until the system turns out to need real time.

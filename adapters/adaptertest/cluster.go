@@ -14,7 +14,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // timing holds the protocol timeouts that every test of the suite uses.

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/internal/base/stacks"
+	"nines/internal/stacks"
 )
 
 const (

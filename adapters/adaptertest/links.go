@@ -7,7 +7,7 @@ import (
 
 	"nines/adapters/host/inproc"
 	"nines/chaos"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // An effect is a set of things that happen to messages.

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"nines/adapters/raft"
+	"nines/adapters/protocol/raft"
 	"nines/adapters/replica"
 	"nines/adapters/system"
 	"nines/bench"

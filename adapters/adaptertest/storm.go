@@ -14,7 +14,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // Storms runs one cluster under random faults for each seed from 1 to n. Nodes are killed, even a

@@ -23,7 +23,7 @@ import (
 	"nines/adapters/replica"
 	"nines/analysis/txn"
 	"nines/chaos"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // System describes the system under test. [Of] derives it from a declaration.

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // A Clock is a node's clock. It persists across restarts of the node's replica. The zero value has no

@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/chaos"
-	"nines/internal/base/eventloop"
-	"nines/internal/test/property"
+	"nines/internal/eventloop"
+	"nines/testbed/support/property"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

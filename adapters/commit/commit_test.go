@@ -14,8 +14,8 @@ import (
 	"nines/adapters/replica"
 	"nines/adapters/replica/step"
 	"nines/bench"
-	"nines/internal/test/golden"
-	"nines/internal/test/property"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/property"
 )
 
 // idle is a protocol that does nothing.

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"nines/adapters/kv"
-	"nines/internal/base/binread"
+	"nines/internal/binread"
 )
 
 // Kinds of the node's own records. Sizes in parentheses are in bytes.

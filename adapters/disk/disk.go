@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"nines/adapters/internal/diskfault"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // A Record is one log record. The system defines the meaning of Kind.

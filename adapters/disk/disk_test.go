@@ -13,7 +13,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

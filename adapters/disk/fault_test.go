@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/chaos"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // media returns a configuration for each medium. Both must behave the same.

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // model is a simple reference implementation of a disk: segments of records, of which a durable prefix

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // segmentOf returns a segment with records of the given sizes, and their offsets. The last offset is the

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"sync"
 
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // A Store is a running node's handle to its disk. It is safe for concurrent use.

@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"time"
 
-	"nines/internal/base/environ"
-	"nines/internal/base/humanize"
+	"nines/internal/environ"
+	"nines/internal/humanize"
 )
 
 // Launch implements [Shell.Start] for a node on this machine whose directory is dir. cmd is the command

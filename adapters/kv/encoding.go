@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/base/binread"
+	"nines/internal/binread"
 )
 
 // The parts of a transaction are encoded as a count (4 bytes) followed by the elements, in little-endian

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // micro generates a valid micro-operation.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // list encodes a list of elements as a value.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A transaction is applied atomically and once, and a retry gets the original result despite later

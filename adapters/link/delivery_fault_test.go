@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/chaos"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // spaced returns a two-node profile with the given one-way delay.

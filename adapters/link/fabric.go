@@ -32,7 +32,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // DefaultQueue is the default limit of messages in flight on one link.

@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/chaos"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 var _ chaos.Linker = (*Fabric)(nil)

@@ -13,8 +13,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/chaos"
-	"nines/internal/test/golden"
-	"nines/internal/test/property"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/property"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestProfiles(t *testing.T) {

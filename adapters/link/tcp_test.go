@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/chaos"
-	"nines/internal/base/eventloop"
-	"nines/internal/test/property"
+	"nines/internal/eventloop"
+	"nines/testbed/support/property"
 )
 
 type onConnection struct {

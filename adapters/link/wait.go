@@ -3,7 +3,7 @@ package link
 import (
 	"time"
 
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // A waiter lets the delivery goroutine sleep. A wake before a wait ends that wait, and wait may also

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"nines/internal/base/hrtimer"
+	"nines/internal/hrtimer"
 )
 
 // preciseWaiter is accurate to tens of microseconds; see package hrtimer.

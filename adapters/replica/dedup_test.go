@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // TestCallers compares callers with an unbounded model. A call is submitted for each request that is

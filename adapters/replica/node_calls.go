@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // SetLeader records whom the library considers the leader, or "" if it knows none. Call it from the library's callback, in

@@ -14,7 +14,7 @@ import (
 
 	"nines/adapters/disk"
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // A loneNode is node n1 without peers. It records its events and the completions of its calls.

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 
 	"nines/bench"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // A link without delay runs the receiver on the sender's stack, and so does a client on an event loop. This file keeps

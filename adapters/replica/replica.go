@@ -10,7 +10,7 @@ import (
 	"nines/adapters/disk"
 	"nines/adapters/kv"
 	"nines/bench"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // Open starts one node. It returns once the node handles messages, which may be before a leader is

@@ -13,7 +13,7 @@ import (
 	"nines/adapters/link"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 func TestRequestsUnderRandomFaults(t *testing.T) {

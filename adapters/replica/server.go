@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/eventloop"
-	"nines/internal/base/sleep"
+	"nines/internal/eventloop"
+	"nines/internal/sleep"
 )
 
 // A Server is the protocol-independent part of a node, between the client sessions and the node's

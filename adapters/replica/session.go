@@ -8,7 +8,7 @@ import (
 
 	"nines/adapters/kv"
 	"nines/bench"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // errRetry completes an attempt that certainly had no effect and should be retried, such as one rejected

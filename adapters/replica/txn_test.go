@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func transact(micros ...bench.Micro) *bench.Op {

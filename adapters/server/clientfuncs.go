@@ -4,13 +4,13 @@ import (
 	"context"
 	"time"
 
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/reconnect"
+	"nines/adapters/existing/refusal"
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/reconnect"
-	"nines/internal/existing/refusal"
-	"nines/internal/load/election"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
+	"nines/workloads/election"
 )
 
 // This file holds what the client of a server may do besides opening sessions, as one struct of functions.

@@ -12,11 +12,11 @@ package server
 //  3. Add the optional methods that apply: those of ClientFuncs, Opener and Transferrer. Without ScanReplica, the
 //     replicas are not compared. A client for nines watch implements Cleaner, Stored for nines cleanup, and Meter if
 //     the product has a quota.
-//  4. Register the server with a row in adapters.Servers, like that in adapters/etcd.go. Commands, lists and
+//  4. Register the server with a row in registry.Servers, like that in adapters/etcd.go. Commands, lists and
 //     completions follow from the row, and make docs adds it to the reference.
 //  5. Test it with nodetest.New: every operation on every node while the leader crashes, and the error of a server
 //     that does not start. List its client library in conventions/layers_test.go, add its clients to the conformance
-//     test in adapters/internal/outcometest, and install its package in .ci/run.
+//     test in testbed/support/outcometest, and install its package in .ci/run.
 //
-// A new wire protocol for system files is a package below adapters/internal/wire that implements wire.Client. It needs
+// A new wire protocol for system files is a package below adapters/server/wire that implements wire.Client. It needs
 // a case in sysfile.NewClient, and a row in the same conformance test.

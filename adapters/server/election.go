@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"nines/adapters/host"
-	"nines/internal/load/election"
+	"nines/workloads/election"
 )
 
 // NewCandidate implements [election.Server]. It is an implementation detail of nines.

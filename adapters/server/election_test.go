@@ -6,7 +6,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server"
-	"nines/internal/load/election"
+	"nines/workloads/election"
 )
 
 func TestWrapperPassesOnNewCandidate(t *testing.T) {

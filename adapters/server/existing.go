@@ -9,14 +9,14 @@ import (
 	"sync"
 	"time"
 
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/refusal"
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/sleep"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/refusal"
-	"nines/internal/load/readback"
+	"nines/internal/sleep"
 	"nines/results"
+	"nines/workloads/readback"
 )
 
 // A Cleaner is a [Server] that can delete all keys with a given prefix, and no others.

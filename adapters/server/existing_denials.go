@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"nines/adapters/existing/refusal"
 	"nines/bench"
-	"nines/internal/existing/refusal"
 )
 
 // A denialReporter lets [refusal.DeniedStatus] query a cluster.

@@ -9,10 +9,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"nines/adapters/existing/refusal"
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/existing/refusal"
 )
 
 // A denyingServer denies status requests to n2 until a privilege is granted.

@@ -1,6 +1,6 @@
 package server
 
-import "nines/internal/existing/footprint"
+import "nines/adapters/existing/footprint"
 
 // Meters implements [footprint.Metered].
 func (c *Running) Meters() (meters []footprint.Meter) {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"nines/internal/existing/reconnect"
+	"nines/adapters/existing/reconnect"
 )
 
 // NewConn returns a client for a node that shares no connection with the sessions. It returns

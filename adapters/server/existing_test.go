@@ -12,7 +12,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // fakeExisting is an existing cluster that restarts its servers by itself.

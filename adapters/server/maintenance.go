@@ -7,7 +7,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // A nodeChecker is a [Server] with a readiness check for one node, such as a Kubernetes probe would use.

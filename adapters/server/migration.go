@@ -3,7 +3,7 @@ package server
 import (
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // A slotMover is a sharded [Server] that can move hash slots between its shards.

@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"nines/adapters/host"
-	"nines/internal/base/command"
+	"nines/internal/command"
 )
 
 // A Program describes how to find or build the binary of a server.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"nines/adapters/server"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // Find prefers the given binary, then the given version, then the PATH, then the default version.

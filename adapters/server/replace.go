@@ -10,7 +10,7 @@ import (
 	"nines/adapters/host"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // A memberChanger is a [Server] whose nodes can be replaced by empty ones. Each method is one attempt, and is

@@ -13,7 +13,7 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/nodetest"
 )
 
 // replaceable is a shell server whose processes append their arguments to the file "ran". Its main process exits

@@ -14,12 +14,12 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/test/golden"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -1,6 +1,6 @@
 package server
 
-import "nines/internal/measurement/shard"
+import "nines/results/measure/shard"
 
 // ShardMap returns the shards of a sharded server, or nil. It is an implementation detail of nines.
 func (c *Cluster) ShardMap() *shard.Map { return c.funcs.Shards() }

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // Crash implements [chaos.Crasher].

@@ -5,10 +5,10 @@ import (
 	"sync"
 	"time"
 
+	"nines/adapters/existing/refusal"
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/base/sleep"
-	"nines/internal/existing/refusal"
+	"nines/internal/sleep"
 )
 
 const (

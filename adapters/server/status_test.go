@@ -10,7 +10,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // A trial finds this method through an interface, so the compiler would not notice its absence.

@@ -9,7 +9,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // slow is a server whose nodes take a given time to form a cluster.

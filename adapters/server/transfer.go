@@ -9,7 +9,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // TransferLeader implements [chaos.Leaderer].

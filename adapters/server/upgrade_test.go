@@ -12,7 +12,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/nodetest"
 )
 
 // released is a server whose processes note the release with which they start.

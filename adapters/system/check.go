@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"nines/chaos"
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
 	"nines/results"
 )
 

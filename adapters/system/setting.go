@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
 )
 
 // CheckSettingNames returns an error if a setting is not among the known ones of the named system.

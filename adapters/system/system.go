@@ -1,6 +1,6 @@
 // Package system has the declaration of an in-process system. One declaration serves the conformance suite in package
 // adaptertest, the Go benchmarks in package benchtest, and the command line in package cmd. The built-in protocols are
-// declared in the same way, such as by [nines/adapters/raft.System].
+// declared in the same way, such as by [nines/adapters/protocol/raft.System].
 //
 // docs/guides/enter-the-comparison.md leads from an empty module to a scorecard.
 package system

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

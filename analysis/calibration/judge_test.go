@@ -10,7 +10,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // Outages is the experiment that checks outage detection. Probes must find stalls of known length and

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 func near(t *testing.T, what string, got, want, tolerance float64) {

@@ -13,7 +13,7 @@ import (
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
 	"nines/results"
 )
 

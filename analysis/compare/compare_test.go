@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // trial returns a summary with the given throughput. All other metrics are constant.

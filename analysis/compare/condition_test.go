@@ -7,7 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/threshold"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestMetricsAreFoundByName(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
 	"nines/analysis/threshold"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // summaries concatenates the summaries of several runs.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // trialWithSettings returns a trial with the given effective scenario fields.

@@ -12,8 +12,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/internal/test/property"
 	"nines/results"
+	"nines/testbed/support/property"
 )
 
 // randomEpisodes generates the episodes of a run of several trials.

@@ -3,7 +3,7 @@ package episodes
 import (
 	"testing"
 
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 func TestMain(m *testing.M) {

@@ -10,10 +10,10 @@ import (
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
-	"nines/internal/base/quorum"
-	"nines/internal/measurement/nodestate"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/nodestate"
+	"nines/results/measure/quorum"
+	"nines/results/measure/shard"
 )
 
 // An Observation holds the results of one episode.

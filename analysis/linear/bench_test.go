@@ -12,7 +12,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // load returns a legal history of concurrent clients that each read and write sequentially, with 1% of

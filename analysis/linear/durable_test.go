@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestDurable(t *testing.T) {

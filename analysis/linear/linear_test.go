@@ -9,7 +9,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

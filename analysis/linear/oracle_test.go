@@ -11,7 +11,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // porcupineVerdict is the first oracle: an independent checker, given the unmodified history. An

@@ -8,7 +8,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // load returns a legal history on ten objects, in which each operation overlaps about sixteen others and

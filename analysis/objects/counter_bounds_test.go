@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // With adds that have no results, a legal history is never rejected, and a read above the sum of all

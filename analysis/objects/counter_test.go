@@ -6,7 +6,7 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 var aCounter = object{

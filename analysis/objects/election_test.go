@@ -10,7 +10,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/objects"
 	"nines/bench"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // An election is a legal history. Tenure k has the token 10(k+1), and lasts from k s for up to one second.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // describe formats an operation for a violation report, with its session, node and times.

@@ -11,7 +11,7 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // An object is a data type's sequential model, with a generator of its operations.

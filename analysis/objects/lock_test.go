@@ -7,8 +7,8 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/golden"
 )
 
 func swap(sent, done int, expect, arg uint64) bench.Sample {

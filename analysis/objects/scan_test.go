@@ -9,7 +9,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // keyOf returns the key of an insert, in a different order than the IDs.

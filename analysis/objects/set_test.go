@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 var aSet = object{

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 
 	"nines/analysis"
-	"nines/internal/base/environ"
+	"nines/internal/environ"
 )
 
 // ManySystems is the largest number of systems that get a curve or a chart each. Every matrix cell

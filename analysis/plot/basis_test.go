@@ -11,8 +11,8 @@ import (
 	"nines/analysis/plot/plottest"
 	"nines/analysis/project"
 	"nines/analysis/saturation"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // Every chart states its sample size, its confidence level or that it has no interval, and its time

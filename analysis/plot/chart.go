@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/vgsvg"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A Format specifies the size and style in which a chart is rendered.

@@ -6,7 +6,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/episodes"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A FaultClass is a class of faults with a display name.

@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/episodes"
 	"nines/analysis/plot"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // Killing a follower causes no outage in the campaign, so only the leader kills have charts: one for

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"nines/analysis/internal/metric"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // Up to 100 episodes get a dot each. Of 991 episodes, every tenth gets one.

@@ -10,7 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis/project"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Downtime charts the expected yearly downtime of each system and its worst case, on an axis of nines.

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/plot"
 	"nines/analysis/project"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestDowntime(t *testing.T) {

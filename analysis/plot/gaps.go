@@ -14,7 +14,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Gaps charts what each fault cost each system: its longest full outage, its write downtime and its lost writes. With

@@ -16,7 +16,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // The heights of a system's name and of its tallest bar, in multiples of the text size.

@@ -7,8 +7,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/plot"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // cell returns a trial of a matrix over the offered load, with the given latencies before the first

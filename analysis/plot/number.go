@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/number"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Three formats x with at least three significant digits and no exponent: 0.0123, 1.30, 98.7, 1234567.

@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/roles"
 	"nines/analysis/internal/speed"
 	"nines/analysis/plot"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // chartNamed returns the run's chart with the given name.

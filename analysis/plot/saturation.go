@@ -13,7 +13,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/saturation"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Saturation charts response time against achieved throughput for every system in a saturation search,

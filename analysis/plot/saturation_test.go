@@ -8,8 +8,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/plot"
 	"nines/analysis/saturation"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func openTrial(rate, x, p50, p99 float64, o saturation.Outcome) saturation.Open {

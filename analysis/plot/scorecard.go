@@ -12,7 +12,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/analysis/saturation"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Scorecard returns the charts of nines scorecard. A chart that would be empty is omitted.

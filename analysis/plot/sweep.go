@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/sweep"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Sweeps charts metrics against each matrix axis that has a chart, such as the election timeout or the offered load.

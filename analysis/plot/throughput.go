@@ -14,7 +14,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultexpr"
+	"nines/results/measure/faultexpr"
 )
 
 // Throughput charts the requests per second of a system's typical trial over time: offered, succeeded,

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"nines/analysis/stats"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // extraEpisodes is the number of additional fault injections that the advice on what to measure next

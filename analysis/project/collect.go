@@ -14,9 +14,9 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/internal/measurement/shard"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // Outage selects the definition of an outage.

@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func trial(name string, change func(*analysis.Summary)) analysis.Summary {

@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"nines/analysis/stats"
-	"nines/internal/base/faultexpr"
+	"nines/results/measure/faultexpr"
 )
 
 // A costModel is the rate and outage distribution of a class in one scenario.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/table"
+	"nines/internal/table"
 )
 
 const (

@@ -4,9 +4,9 @@ import (
 	"encoding/json"
 	"math"
 
-	"nines/internal/base/quorum"
-	"nines/internal/measurement/nodestate"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/nodestate"
+	"nines/results/measure/quorum"
+	"nines/results/measure/shard"
 )
 
 // An Episode is one injected fault and the outage that it caused.

@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // slowFailover projects 20 faults of the given length on a system that fails over in 25 to 40 s. With 6

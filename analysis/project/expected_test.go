@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"nines/analysis/stats"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // injected returns n episodes of 120 s, each with the same outage.

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Bound says what ends the outages of a fault class: a failover, the repair, or either.

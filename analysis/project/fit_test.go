@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"nines/analysis/stats"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // withDurations returns episodes of kill(leader) from pairs of duration and outage.

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // overlapTolerance allows for the chance that outages overlap, which the hand-computed sums ignore.

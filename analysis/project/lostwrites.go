@@ -5,7 +5,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // Gone is the acknowledged writes that a fault lost, in seconds' worth of writes, which is independent

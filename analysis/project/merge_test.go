@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestMergeable(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"nines/internal/base/humanize"
-	"nines/internal/base/quorum"
+	"nines/internal/humanize"
+	"nines/results/measure/quorum"
 )
 
 // Overlap models the downtime caused by independent failures that take down a majority of the nodes at

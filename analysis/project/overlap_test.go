@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"nines/internal/base/quorum"
+	"nines/results/measure/quorum"
 )
 
 // The overlap matches hand-computed values. Each of three nodes fails twice per year of uptime, and a

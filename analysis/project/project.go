@@ -11,7 +11,7 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 var nan = math.NaN()

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // The simulated years have the moments that the formulas give, both for classes summed fault by fault

@@ -5,9 +5,9 @@ import (
 	"math"
 	"slices"
 
-	"nines/internal/base/humanize"
-	"nines/internal/base/quorum"
-	"nines/internal/measurement/nodestate"
+	"nines/internal/humanize"
+	"nines/results/measure/nodestate"
+	"nines/results/measure/quorum"
 )
 
 // rule returns the system's quorum, and the size of each group of nodes to which it applies.

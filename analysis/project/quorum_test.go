@@ -10,9 +10,9 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/flaws"
 	"nines/bench"
-	"nines/internal/base/quorum"
-	"nines/internal/measurement/nodestate"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/results/measure/nodestate"
+	"nines/results/measure/quorum"
 )
 
 func ruleOf(t *testing.T, text string) *quorum.Rule {

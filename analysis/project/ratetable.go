@@ -7,8 +7,8 @@ import (
 
 	"nines/analysis/stats"
 	"nines/bench"
-	"nines/internal/base/faultexpr"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/faultexpr"
+	"nines/results/measure/shard"
 )
 
 // Range is an uncertain rate, in faults per year.

@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 
 	"gonum.org/v1/gonum/stat/distuv"
 )

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // Each shard has its own leader and its own quorum, also in a run without its trials.

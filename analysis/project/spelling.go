@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"nines/internal/base/faultexpr"
+	"nines/results/measure/faultexpr"
 )
 
 // respell renames each fault that no class matches as it is written, if a class matches what it did. So

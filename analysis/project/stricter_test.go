@@ -7,8 +7,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/quorum"
-	"nines/internal/measurement/nodestate"
+	"nines/results/measure/nodestate"
+	"nines/results/measure/quorum"
 )
 
 func nodeCrash() Entry {

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // warn adds a sentence to the warnings.

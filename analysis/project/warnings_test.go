@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // sixKills are six faults a year, whose repair takes 3 minutes.

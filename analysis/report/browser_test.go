@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"nines/analysis/compare"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // A browser is a Chromium with one page, which a test controls over the DevTools protocol on two pipes.

@@ -13,7 +13,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 )
 
 // restarted returns a trial of 60 s in which n3 is down from 5 s to 10 s.

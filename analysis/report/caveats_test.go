@@ -13,7 +13,7 @@ import (
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/saturation"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A valid trial at one setting must not hide that the only trial at another setting is invalid.

@@ -12,7 +12,7 @@ import (
 
 	"nines/analysis/compare"
 	"nines/analysis/plot"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 	"nines/results"
 )
 

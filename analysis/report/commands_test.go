@@ -15,8 +15,8 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/project"
 	"nines/analysis/threshold"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func comparisonSummary(t *testing.T, chosen compare.Chosen, a, b compare.Run) string {

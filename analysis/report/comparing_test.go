@@ -10,8 +10,8 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/analysis/plot"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func chartNames(all []analysis.Summary) (names []string) {

@@ -9,8 +9,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 const faultAt = 4 * time.Second

@@ -10,7 +10,7 @@ import (
 
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 )
 
 // findClippedJS is a script that lists the elements that are clipped or overlap.

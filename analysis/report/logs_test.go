@@ -12,8 +12,8 @@ import (
 
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // pageWithLogs returns the report page of a recorded crash of the etcd and Redis leaders. It first adds

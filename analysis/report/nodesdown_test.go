@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func TestNodeThatNeverServesAgainLeadsTheSummary(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/verdict"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // withChecks returns a run of two systems, of which the second has the given checks.

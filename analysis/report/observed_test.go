@@ -12,8 +12,8 @@ import (
 	"nines/analysis/internal/validity"
 	"nines/analysis/threshold"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 const msec = time.Millisecond

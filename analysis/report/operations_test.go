@@ -15,8 +15,8 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/project"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // maintained analyzes a trial, and takes it as valid and correct.

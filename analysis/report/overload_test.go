@@ -14,7 +14,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/saturation"
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // A queueModel is a server that serves its requests one at a time, and an open-loop client.

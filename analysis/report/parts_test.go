@@ -10,7 +10,7 @@ import (
 	"nines/analysis/compare"
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/threshold"
-	"nines/internal/base/table"
+	"nines/internal/table"
 )
 
 // threeOutages returns the summaries of some repeats, each of which has three parts with an outage of 1 s.

@@ -19,9 +19,9 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/analysis/plot/plottest"
-	"nines/internal/base/environ"
-	"nines/internal/test/golden"
+	"nines/internal/environ"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 var (

@@ -11,8 +11,8 @@ import (
 	"nines/analysis/internal/render"
 	"nines/analysis/internal/section"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // hundredRequests analyses a trial of writes that take 1 ms, after edit has changed them.

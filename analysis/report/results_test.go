@@ -13,8 +13,8 @@ import (
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // served returns a run of 20 s with 100 requests per second and as many probes. Only the requests are

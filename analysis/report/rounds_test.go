@@ -9,10 +9,10 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/plot/plottest"
-	"nines/internal/comparison/rounds"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/test/golden"
+	"nines/analysis/rounds"
+	"nines/analysis/scorecard"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // inRounds returns eight closed-loop trials on a machine whose speed doubles. phase shifts a noise of 2%.

@@ -13,7 +13,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
 	"nines/analysis/project"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 	"nines/results"
 )
 

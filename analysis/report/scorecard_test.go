@@ -17,10 +17,10 @@ import (
 	"nines/analysis/plot/plottest"
 	"nines/analysis/project"
 	"nines/analysis/saturation"
-	"nines/internal/base/environ"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/test/golden"
+	"nines/analysis/scorecard"
+	"nines/internal/environ"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // injections is a trial with six injections of a fault of 4 s, each with an outage of about gap seconds.

@@ -9,8 +9,8 @@ import (
 
 	"nines/analysis/internal/faultgrid"
 	"nines/analysis/internal/view"
-	"nines/internal/base/table"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
+	"nines/internal/table"
 	"nines/results"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 )
 
 func TestScorecardCSVHasTheValuesOfTheJSON(t *testing.T) {

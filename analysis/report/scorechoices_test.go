@@ -14,9 +14,9 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/plot/plottest"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/test/golden"
+	"nines/analysis/scorecard"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // steady is a trial without faults, with the given median latency in ms.

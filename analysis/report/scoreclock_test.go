@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 	"nines/results"
 )
 

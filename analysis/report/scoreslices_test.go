@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 	"nines/results"
 )
 

@@ -13,8 +13,8 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/plot"
 	"nines/analysis/project"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // ofShards analyzes a synthetic trial, without its checks.

@@ -18,8 +18,8 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/saturation"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 var places = []Place{{"Report", "results/run/report.html"}, {"Tables", "results/run/tables.md"}}

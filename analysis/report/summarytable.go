@@ -14,7 +14,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/bench"
-	"nines/internal/base/table"
+	"nines/internal/table"
 	"nines/results"
 )
 

@@ -18,8 +18,8 @@ import (
 	"nines/analysis/internal/speed"
 	"nines/analysis/plot/plottest"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // tablesIn returns the tables of one section of the page.

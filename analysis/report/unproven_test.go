@@ -8,8 +8,8 @@ import (
 	"nines/analysis/internal/loss"
 	"nines/analysis/threshold"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // An unproven loss is a bound even where durability is not guaranteed, so that the verdict does not show it.

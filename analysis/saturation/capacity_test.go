@@ -11,7 +11,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/saturation"
 	"nines/analysis/stats"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/number"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/validity"
+	"nines/analysis/rounds"
 	"nines/analysis/stats"
-	"nines/internal/comparison/rounds"
 	"nines/results"
 )
 

@@ -12,8 +12,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/saturation"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 const slo = 100 * time.Millisecond

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis/saturation"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func curve(u saturation.USL, sizes ...float64) (points []saturation.Point) {

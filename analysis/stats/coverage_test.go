@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // The values in coverages come from:

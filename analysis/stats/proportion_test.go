@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // The bounds for k = 0 and k = n have a closed form; the others solve

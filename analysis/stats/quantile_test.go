@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 var (

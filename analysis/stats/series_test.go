@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 func randomness(seed uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, 9)) }

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // sixMP and placebo return leukaemia remission times in weeks, under 6-mercaptopurine and under a

@@ -9,7 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // placentas returns the permeability of placentas at term and earlier (Hollander, Wolfe and Chicken

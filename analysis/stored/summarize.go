@@ -13,7 +13,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/record"
-	"nines/internal/base/buildid"
+	"nines/internal/buildid"
 	"nines/results"
 )
 

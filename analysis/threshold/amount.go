@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/metric"
-	"nines/internal/base/quantity"
+	"nines/internal/quantity"
 )
 
 // points is the unit of a difference between two percentages.

@@ -8,7 +8,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // evaluateWords evaluates a threshold on verdicts or outcomes.

@@ -10,9 +10,9 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // A PlannedTrial is what is known about a trial before it runs.

@@ -12,9 +12,9 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/base/humanize"
-	"nines/internal/measurement/shard"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // Evaluate returns at least one result. The baseline is used only if the threshold refers to it.

@@ -9,8 +9,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // trial has one injection of kill(leader) for each write outage, whose lengths are in ms.

@@ -13,10 +13,10 @@ import (
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
-	"nines/internal/measurement/outage"
-	"nines/internal/measurement/shard"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/outage"
+	"nines/results/measure/shard"
 )
 
 func (c *Threshold) show(x float64) string {

@@ -6,7 +6,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // doubtGuesses withholds a pass that may depend on a guess of which requests of a log write. Any other such result

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"nines/analysis/internal/metric"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // checkMeasured returns an error if the planned trial will not measure the term's metric.

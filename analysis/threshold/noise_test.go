@@ -15,7 +15,7 @@ import (
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/internal/view"
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
 )
 

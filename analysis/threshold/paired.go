@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

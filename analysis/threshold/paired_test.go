@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // seeded has one trial for each outage, each with the next seed.

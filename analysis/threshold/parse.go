@@ -10,8 +10,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
-	"nines/internal/base/humanize"
-	"nines/internal/base/suggest"
+	"nines/internal/humanize"
+	"nines/internal/suggest"
 )
 
 // baseline is the keyword for the left side's value in the baseline run.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func TestParse(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // againstBaseline pairs groups by their labels. A group that only one run has does not pass.

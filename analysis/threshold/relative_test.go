@@ -11,7 +11,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/recordtest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
 )
 

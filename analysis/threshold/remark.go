@@ -13,7 +13,7 @@ import (
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

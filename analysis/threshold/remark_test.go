@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func TestPassSaysWhichOutagesItLeavesOut(t *testing.T) {

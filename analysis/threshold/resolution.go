@@ -11,9 +11,9 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/bench"
-	"nines/internal/measurement/outage"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/outage"
+	"nines/results/measure/shard"
 )
 
 // probeRate returns the probes per second of a trial, summed over all nodes.

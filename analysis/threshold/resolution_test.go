@@ -9,8 +9,8 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // leastShare is the least fraction of a rate limit that a watch gives its probes.

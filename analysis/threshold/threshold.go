@@ -19,7 +19,7 @@ import (
 
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A Threshold is a condition that the results of a run must meet. [Parse] makes one.

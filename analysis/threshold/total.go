@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // compareTotals applies the bound to all the downtime or losses of two sides. It compares their means, so that the

@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/recordtest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 const regressionGate = "write_downtime < baseline + 25%"

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"nines/analysis/internal/metric"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func TestLikelyMistakesArePointedOut(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Settled checks that atomic commit left nothing unresolved: after the last fault is healed, no node may

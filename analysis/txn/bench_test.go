@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // load returns a legal history of list-append transactions like the workload's: up to 8 micro-operations

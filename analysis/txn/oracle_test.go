@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // serializable is the oracle, for at most 20 transactions. It tries every order against the simplest

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // An attempt is a transaction that may have committed. found is nil if it was not answered.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Under snapshot isolation, a transaction reads at its start and writes at its commit. Splitting each

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"nines/adapters/system"
-	"nines/internal/gotest"
-	"nines/internal/run/declared"
-	"nines/internal/run/protocols"
-	"nines/internal/run/setup"
+	"nines/bench/internal/gotest"
+	"nines/bench/run/declared"
+	"nines/bench/run/protocols"
+	"nines/bench/run/setup"
 )
 
 // A System declares a system that is not built into nines.

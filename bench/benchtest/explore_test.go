@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/run/protocols"
-	"nines/internal/test/golden"
+	"nines/bench/run/protocols"
+	"nines/testbed/support/golden"
 )
 
 // A recordingT keeps the failures of a test.

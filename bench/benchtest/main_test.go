@@ -3,7 +3,7 @@ package benchtest
 import (
 	"testing"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 func TestMain(m *testing.M) {

@@ -1,6 +1,6 @@
 package scenario
 
-import "nines/internal/base/humanize"
+import "nines/internal/humanize"
 
 // checkAgents rejects load agents where they cannot work.
 func (d *decoder) checkAgents(s *Scenario) {

@@ -13,8 +13,8 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/suggest"
-	source "nines/internal/base/text"
+	"nines/internal/suggest"
+	source "nines/internal/text"
 )
 
 //go:embed builtin/*.yaml

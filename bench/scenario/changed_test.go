@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
 )
 

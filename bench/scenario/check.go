@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
-	"nines/internal/base/suggest"
+	"nines/internal/humanize"
+	"nines/internal/suggest"
+	"nines/results/measure/faultexpr"
 )
 
 // complete fills in the defaults that depend on other fields. fields are bound to s.

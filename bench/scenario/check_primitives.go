@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // checkPrimitive reports what cannot run a workload on a server's own primitive, such as watches: other systems,

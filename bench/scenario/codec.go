@@ -7,7 +7,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/tree"
+	"nines/internal/tree"
 )
 
 // A codec reads one part of a scenario from YAML and writes it back. Both directions are bound to the

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A sequence needs a system that supports all its parts, and a choice one that supports some. Membership

@@ -18,7 +18,7 @@ type CPU struct {
 }
 
 // goTCP is the preset with the costs of a Go server that has TCP connections to its peers, and serves its clients over
-// HTTP. go run ./internal/test/cpucosts measures them, and docs/hosts.md has the machine.
+// HTTP. go run ./testbed/cpucosts measures them, and docs/hosts.md has the machine.
 const goTCP = "go-tcp"
 
 const (

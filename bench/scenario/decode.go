@@ -8,8 +8,8 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/table"
-	"nines/internal/base/tree"
+	"nines/internal/table"
+	"nines/internal/tree"
 )
 
 // A decoder reads a tree of YAML nodes and collects errors.

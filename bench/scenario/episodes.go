@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"nines/chaos"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // completeEpisodes fills in the defaults of a step with episodes. The measured period defaults to the

@@ -8,7 +8,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/chaos"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // fault is the codec for a fault in the grammar of package chaos. Where possible, its errors point to

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/load/earlyend"
+	"nines/bench/internal/earlyend"
 )
 
 // schema returns the codec for a scenario file, bound to s. Fields are read, written and documented in the order of

@@ -5,7 +5,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/quantity"
+	"nines/internal/quantity"
 	"nines/results"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // Every equivalent YAML notation is accepted.

@@ -8,8 +8,8 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/humanize"
-	"nines/internal/base/suggest"
+	"nines/internal/humanize"
+	"nines/internal/suggest"
 )
 
 // placesIn lists the fields within the value at a path.

@@ -7,7 +7,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // holderWorkload is the workload that has a holder.

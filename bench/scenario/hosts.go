@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 
 	yaml "go.yaml.in/yaml/v4"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A list of machines is required on hosts that need one, and rejected elsewhere.

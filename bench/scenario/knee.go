@@ -11,7 +11,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/bench"
-	"nines/internal/base/tree"
+	"nines/internal/tree"
 )
 
 // A Knee is a system's maximum sustainable throughput in operations per second, as measured on some

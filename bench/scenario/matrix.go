@@ -7,7 +7,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/tree"
+	"nines/internal/tree"
 )
 
 // An Axis is a scenario field that a matrix varies, with its values.

@@ -7,7 +7,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/tree"
+	"nines/internal/tree"
 )
 
 // together is the matrix key that lists fields whose values are paired by index instead of combined.

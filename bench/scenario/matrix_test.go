@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestMatrix(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/base/tree"
-	"nines/internal/test/golden"
+	"nines/internal/tree"
+	"nines/testbed/support/golden"
 )
 
 // An embedded scenario parses like a separate file, and its errors have the lines of the enclosing file.

@@ -11,11 +11,11 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/command"
-	"nines/internal/base/humanize"
-	"nines/internal/base/quantity"
-	textfile "nines/internal/base/text"
-	"nines/internal/base/tree"
+	"nines/internal/command"
+	"nines/internal/humanize"
+	"nines/internal/quantity"
+	textfile "nines/internal/text"
+	"nines/internal/tree"
 )
 
 // An Override holds the args, env and config for one process of a system.

@@ -9,7 +9,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/tree"
+	"nines/internal/tree"
 	"nines/results"
 )
 

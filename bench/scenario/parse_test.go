@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // reparse writes a scenario and reads it again.

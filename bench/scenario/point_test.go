@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A fault at a failpoint is rejected if no system has the failpoint. If some have it, the fault is n/a

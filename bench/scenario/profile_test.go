@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // Each shape yields its profile, from absolute rates and from fractions of a knee. The limit of

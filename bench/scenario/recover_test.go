@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // Detecting recovery takes five buckets that start up to one bucket after healing, plus the deadline of

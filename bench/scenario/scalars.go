@@ -10,9 +10,9 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/chaos"
-	"nines/internal/base/humanize"
-	"nines/internal/base/quantity"
-	"nines/internal/base/suggest"
+	"nines/internal/humanize"
+	"nines/internal/quantity"
+	"nines/internal/suggest"
 	"nines/results"
 )
 

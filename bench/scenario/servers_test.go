@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // builtinCatalog has everything that the built-in scenarios use, including the deliberately broken

@@ -9,7 +9,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/tree"
+	"nines/internal/tree"
 )
 
 // A Set overrides one field of a scenario file. Path is a path such as load.rate, faults[0].for or

@@ -3,7 +3,7 @@ package scenario
 import (
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/tree"
+	"nines/internal/tree"
 )
 
 // selectByLabel returns the override of a list of systems, in which each label from the old list stands for

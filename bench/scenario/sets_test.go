@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A scenario's overrides recreate it from any scenario with the same systems.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A system runs only at the cluster sizes that it lists, and is validated only for those.

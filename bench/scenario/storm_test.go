@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // The built-in storm scenario has every kind of fault, apart from those that its description names. at(P, F) needs

@@ -10,7 +10,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	textfile "nines/internal/base/text"
+	textfile "nines/internal/text"
 	"nines/results"
 )
 

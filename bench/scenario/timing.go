@@ -10,7 +10,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/chaos"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // electionPath is the path of the election timeout, which durations can use as the unit T.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/base/humanize"
-	"nines/internal/test/golden"
+	"nines/internal/humanize"
+	"nines/testbed/support/golden"
 )
 
 const ms = time.Millisecond

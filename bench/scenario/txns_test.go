@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // txnCatalog has systems with and without transactions.

@@ -9,7 +9,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // simulatedFields returns the paths of the fields that only in-process systems can apply.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func parseBuiltin(t *testing.T, name string, sets ...Set) (*Scenario, error) {

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"nines/bench"
 	"nines/bench/servicetest/internal/memnet"
 	"nines/chaos"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // A cluster runs the nodes of a service. The network provides its link faults.
@@ -169,7 +169,7 @@ func (c *cluster) disconnect() {
 	c.Network.Close()
 }
 
-// AwaitExit implements [nines/internal/run/virtualtime.Lingerer]. It does not wait for ever, because the code of a node cannot
+// AwaitExit implements [nines/bench/run/virtualtime.Lingerer]. It does not wait for ever, because the code of a node cannot
 // be forced to end.
 func (c *cluster) AwaitExit() {
 	ended := make(chan struct{})
@@ -186,7 +186,7 @@ func (c *cluster) AwaitExit() {
 	}
 }
 
-// RemoveFiles implements [nines/internal/run/virtualtime.Lingerer].
+// RemoveFiles implements [nines/bench/run/virtualtime.Lingerer].
 func (c *cluster) RemoveFiles() {
 	_ = os.RemoveAll(c.dir) // a goroutine that remains may still be creating files
 }

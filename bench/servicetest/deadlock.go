@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/stacks"
+	"nines/internal/stacks"
 	"nines/results"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/internal/base/stacks"
+	"nines/internal/stacks"
 	"nines/results"
 )
 

@@ -17,8 +17,8 @@ import (
 
 	"nines/bench"
 	"nines/bench/servicetest/internal/memnet"
-	"nines/internal/base/dircopy"
-	"nines/internal/base/sleep"
+	"nines/internal/dircopy"
+	"nines/internal/sleep"
 )
 
 // A node is what outlives the restarts of a service's process.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 const (

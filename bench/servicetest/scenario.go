@@ -10,11 +10,11 @@ import (
 
 	"nines/adapters/host"
 	"nines/bench"
+	"nines/bench/explore"
+	"nines/bench/internal/gotest"
+	"nines/bench/run/setup"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/explore"
-	"nines/internal/gotest"
-	"nines/internal/run/setup"
 	"nines/results"
 )
 

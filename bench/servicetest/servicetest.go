@@ -31,7 +31,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/gotest"
+	"nines/bench/internal/gotest"
 )
 
 // A Service says how to start a node of a key-value service, and how to send it requests. By default it is expected

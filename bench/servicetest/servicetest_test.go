@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/base/dircopy"
-	"nines/internal/test/testenv"
+	"nines/internal/dircopy"
+	"nines/internal/testenv"
 )
 
 // childVar names the service that the child process of a test runs.

@@ -12,9 +12,9 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/base/redact"
-	"nines/internal/test/golden"
+	"nines/internal/redact"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // crew simulates load agents within the test's process.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/bench/internal/earlyend"
 	"nines/chaos"
-	"nines/internal/load/earlyend"
 	"nines/results"
 )
 

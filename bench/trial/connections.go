@@ -5,9 +5,9 @@ import (
 	"context"
 	"time"
 
+	"nines/adapters/existing/reconnect"
+	"nines/adapters/existing/refusal"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
-	"nines/internal/existing/refusal"
 	"nines/results"
 )
 

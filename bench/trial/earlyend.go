@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/bench/internal/earlyend"
 	"nines/chaos"
-	"nines/internal/base/sleep"
-	"nines/internal/load/earlyend"
+	"nines/internal/sleep"
 	"nines/results"
 )
 

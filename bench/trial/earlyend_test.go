@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/bench/internal/earlyend"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/load/earlyend"
 )
 
 func TestEarlyEnd(t *testing.T) {

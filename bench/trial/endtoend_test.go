@@ -18,15 +18,15 @@ import (
 	"nines/adapters/replica"
 	"nines/analysis"
 	"nines/bench"
-	"nines/bench/balance"
+	"nines/bench/run/protocols"
+	"nines/bench/run/setup"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/base/suggest"
-	"nines/internal/run/protocols"
-	"nines/internal/run/setup"
-	"nines/internal/test/golden"
+	"nines/internal/suggest"
 	"nines/results"
+	"nines/testbed/support/golden"
 	"nines/workloads"
+	"nines/workloads/balance"
 )
 
 func TestMain(m *testing.M) {

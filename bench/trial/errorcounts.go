@@ -8,9 +8,9 @@ import (
 	"slices"
 	"sync"
 
+	"nines/adapters/existing/reconnect"
 	"nines/bench"
-	"nines/internal/base/errorcount"
-	"nines/internal/existing/reconnect"
+	"nines/internal/errorcount"
 	"nines/results"
 )
 

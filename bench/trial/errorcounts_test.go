@@ -10,7 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/base/redact"
+	"nines/internal/redact"
 )
 
 // Every write fails with an error that has a port of its own, and a secret where long errors are cut off.

@@ -13,7 +13,7 @@ import (
 	"nines/analysis"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
 	"nines/workloads"
 )

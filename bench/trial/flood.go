@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/sleep"
-	"nines/internal/load/earlyend"
+	"nines/bench/internal/earlyend"
+	"nines/internal/sleep"
 	"nines/results"
 )
 

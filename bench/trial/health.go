@@ -8,8 +8,8 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // A healthMonitor detects whether the cluster is healthy, from the status of its nodes and from recent

@@ -11,7 +11,7 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // TestEnough interrupts a one-minute trial after four seconds, during its first fault. That fault counts

@@ -9,8 +9,8 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/sleep"
-	"nines/internal/measurement/shard"
+	"nines/internal/sleep"
+	"nines/results/measure/shard"
 )
 
 // placeLeader makes the node of Facts.Placement the leader of a cluster that is ready. If the system does not allow

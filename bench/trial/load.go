@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // load configures the main load and the probes. The nodes' probes are staggered evenly over the probe

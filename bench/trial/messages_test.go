@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"nines/adapters/existing/messaging"
 	"nines/analysis"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/load/messaging"
 	"nines/results"
 	"nines/workloads"
 )

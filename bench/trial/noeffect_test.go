@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench/trial"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A fault with nothing to affect still counts: a cut between followers, which exchange no messages, and

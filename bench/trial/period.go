@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/eventloop"
-	"nines/internal/base/sleep"
+	"nines/internal/eventloop"
+	"nines/internal/sleep"
 )
 
 // A period is the measured period. It can be shortened while it runs, when the last episode is over or

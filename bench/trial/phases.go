@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/bench/balance"
 	"nines/chaos"
-	"nines/internal/base/humanize"
-	"nines/internal/load/readback"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/workloads/balance"
+	"nines/workloads/readback"
 )
 
 // loaders is the number of sessions for the preload and the final reads.

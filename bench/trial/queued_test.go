@@ -13,7 +13,7 @@ import (
 	"nines/analysis/stats"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // machines are the systems that can run on a single event loop.

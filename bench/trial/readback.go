@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/load/readback"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
+	"nines/workloads/readback"
 )
 
 // A serverCluster is a cluster of real servers. Their nodes report no digest, so their data is read and

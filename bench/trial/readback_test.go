@@ -10,8 +10,8 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 	"nines/workloads"
 )
 

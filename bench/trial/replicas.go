@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/sleep"
-	"nines/internal/load/readback"
-	"nines/internal/measurement/shard"
+	"nines/internal/sleep"
 	"nines/results"
+	"nines/results/measure/shard"
+	"nines/workloads/readback"
 )
 
 // compareReplicas compares the replicas of the cluster, or those of each shard.

@@ -10,8 +10,8 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 	"nines/workloads"
 )
 

@@ -10,7 +10,7 @@ import (
 	"nines/adapters/host/inproc"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // slowServers stands for real servers that take 150 s to restart.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"nines/adapters/existing/refusal"
 	"nines/bench"
-	"nines/internal/existing/refusal"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // await polls until the condition holds, for at most the settle time.

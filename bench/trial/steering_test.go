@@ -8,7 +8,7 @@ import (
 	"nines/adapters/host/inproc"
 	"nines/bench"
 	"nines/bench/trial"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestReadsOnly(t *testing.T) {

@@ -25,9 +25,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/load/earlyend"
-	"nines/internal/measurement/shard"
+	"nines/bench/internal/earlyend"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // Phase is a part of a trial.

@@ -13,9 +13,9 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/measurement/shard"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/results/measure/shard"
+	"nines/testbed/support/golden"
 	"nines/workloads"
 )
 

@@ -10,7 +10,7 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // unhealing is a cluster on which healing a link, a disk or a clock does nothing.

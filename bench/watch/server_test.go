@@ -17,8 +17,8 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/test/golden"
-	"nines/internal/test/property"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/property"
 )
 
 // An exposed is a parsed scrape: values by series, and types by family.

@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // samples draws operations of all classes and outcomes.

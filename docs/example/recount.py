@@ -9,7 +9,7 @@ and counts overlaps once.
 
 For a sharded system, keep only the rows of one shard. The script ignores elections, lost writes, isolated shards,
 unobserved time, routes and transactions. For a short baseline, nines uses a lower estimate of the ordinary pause: see
-internal/measurement/outage/ordinary.go.
+results/measure/outage/ordinary.go.
 """
 import csv
 import statistics

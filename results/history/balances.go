@@ -2,7 +2,7 @@ package history
 
 import (
 	"nines/bench"
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
 )
 
 // Jepsen's bank workload moves money with :transfer, whose value is {:from a, :to b, :amount n}, and

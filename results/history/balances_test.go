@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestJepsenBank(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // The same table gives the same history, however it was saved.

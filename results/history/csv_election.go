@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"nines/bench"
-	"nines/internal/base/table"
+	"nines/internal/table"
 	"nines/results"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/suggest"
-	"nines/internal/base/table"
+	"nines/internal/suggest"
+	"nines/internal/table"
 	"nines/results/history/internal/requestlog"
 )
 

@@ -10,11 +10,11 @@ import (
 	"pgregory.net/rapid"
 
 	"nines/bench"
-	"nines/internal/base/table"
-	"nines/internal/base/text"
-	"nines/internal/test/golden"
-	"nines/internal/test/property"
+	"nines/internal/table"
+	"nines/internal/text"
 	"nines/results"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/property"
 )
 
 const head = "session,node,kind,key,arg,result,outcome,due_ms,sent_ms,done_ms\n"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/base/table"
+	"nines/internal/table"
 )
 
 // parseOperands parses the operation's key, argument and result.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/internal/base/table"
+	"nines/internal/humanize"
+	"nines/internal/table"
 )
 
 // A history whose writer was killed has an incomplete line, and one that was joined from several files

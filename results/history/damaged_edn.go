@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
 )
 
 // intactLines reads a history that has one operation per line, as Jepsen writes it, and blanks its damaged

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A correct history stays correct wherever its last line is cut.

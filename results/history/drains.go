@@ -2,7 +2,7 @@ package history
 
 import (
 	"nines/bench"
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
 )
 
 // A single :drain of a queue returns all remaining elements. If several processes drain a queue, each

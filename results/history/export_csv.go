@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/table"
-	"nines/internal/measurement/shard"
+	"nines/internal/table"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // WriteCSV writes a history in the CSV format that [Read] accepts: one row per operation, ordered by

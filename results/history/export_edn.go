@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Elle reads only transactions, so a history that Elle can check is written without its other

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 func TestExportNamesTheShardOfEachProbe(t *testing.T) {

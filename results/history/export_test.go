@@ -15,9 +15,9 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/test/golden"
-	"nines/internal/test/property"
 	"nines/results"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/property"
 )
 
 func writeText(t *testing.T, path, text string) {

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/table"
-	"nines/internal/base/text"
+	"nines/internal/table"
+	"nines/internal/text"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // A generatedEvent is one line of a generated history.

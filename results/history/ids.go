@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/table"
-	source "nines/internal/base/text"
+	"nines/internal/table"
+	source "nines/internal/text"
 )
 
 // firstAssignedID is the first ID assigned to a text that is not a number. Numbers in the file that are

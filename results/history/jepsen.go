@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
 )
 
 // A Jepsen history lists each operation twice: when it is invoked and when it completes. The two are

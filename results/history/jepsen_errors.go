@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
 )
 
 // Jepsen's :fail means only that an operation had no effect. Tests use it both for errors and for negative

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/results/history/edn"
+	"nines/internal/humanize"
+	"nines/results/history/internal/edn"
 )
 
 // knownFields are the fields of an operation that are either parsed or known to be irrelevant.

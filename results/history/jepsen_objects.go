@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"nines/bench"
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
 )
 
 // A step is a named Jepsen operation that becomes a transaction of one micro-operation. Its value is for

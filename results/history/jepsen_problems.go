@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
 )
 
 // An unsupportedOperation is the error for an unknown :f, which is its value.

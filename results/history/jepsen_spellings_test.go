@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // The same operations give the same history, however a Jepsen test writes them.

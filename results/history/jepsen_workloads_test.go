@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // checkNamed returns one check of a history.

@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/internal/base/humanize"
-	"nines/internal/base/text"
+	"nines/internal/humanize"
+	"nines/internal/text"
 	"nines/results/history/internal/requestlog"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
 )
 
 // Transactions are written in Elle's format, as a vector of micro-operations:

@@ -2,7 +2,7 @@ package history
 
 import (
 	"nines/bench"
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
 )
 
 // held is the value of a mutex that is locked.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/results/history/edn"
+	"nines/internal/humanize"
+	"nines/results/history/internal/edn"
 )
 
 // A negative response is a :fail that the system served correctly: a compare-and-swap found another value,

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/test/golden"
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
+	"nines/testbed/support/golden"
 )
 
 // sequential formats operations that follow each other. Each is "F VALUE", or "F VALUE -> TYPE VALUE" if it

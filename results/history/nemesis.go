@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
 )
 
 // nemesis converts the operations of Jepsen's nemesis into fault intervals. The history does not say

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
 )
 
 // A pairing says which nemesis operations inject a fault, and which ones heal it. It maps the :f of each

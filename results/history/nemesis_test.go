@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/test/golden"
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
+	"nines/testbed/support/golden"
 )
 
 // withNemesis formats a history whose nemesis operations happen at the times 0, 1, 2 and so on.

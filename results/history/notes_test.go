@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func notesText(h *History) string { return strings.Join(h.Facts.Elsewhere.Notes, "\n") }

@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // pgbenchRow formats a transaction that ends at a Unix time in ms.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 const k6CheckHeader = "metric_name,timestamp,metric_value,check,status\n"

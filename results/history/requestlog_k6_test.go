@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A k6Log collects the rows of a k6 test, at Unix times in ms.

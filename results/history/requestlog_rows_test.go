@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // The generated logs have a visit every 250 ms for 12 s. The visits from 4 s to 9 s fail.

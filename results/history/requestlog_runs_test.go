@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestInvalidRows(t *testing.T) {

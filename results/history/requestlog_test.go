@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // logSamples holds the same two requests in each log format: one that succeeds after 20 ms, and one that

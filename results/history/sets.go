@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"nines/bench"
-	"nines/results/history/edn"
+	"nines/results/history/internal/edn"
 )
 
 // Jepsen uses :add and :read for both counters and sets, and only a read's result shows which it is.

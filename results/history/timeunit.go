@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/table"
+	"nines/internal/table"
 )
 
 // If a file has seconds in a column of milliseconds, everything appears a thousand times too fast. That

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // evenlySpaced returns a history of evenly spaced writes, each taking a fifth of the spacing.

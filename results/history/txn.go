@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/table"
-	"nines/results/history/edn"
+	"nines/internal/table"
+	"nines/results/history/internal/edn"
 )
 
 // scalar returns the canonical text by which a value is compared with others.

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/internal/base/table"
-	"nines/internal/measurement/unfinished"
+	"nines/internal/humanize"
+	"nines/internal/table"
+	"nines/results/measure/unfinished"
 )
 
 // endingColumns are the columns in which an export says how a request ended.

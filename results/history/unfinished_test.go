@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/measurement/unfinished"
+	"nines/results/measure/unfinished"
 )
 
 const endings = `session,node,kind,key,arg,result,outcome,due_ms,sent_ms,done_ms,phase,reason,unfinished,doubtful

@@ -1,6 +1,6 @@
 package history
 
-import "nines/results/history/edn"
+import "nines/results/history/internal/edn"
 
 // Jepsen's tests of etcd and Consul pair each value of a register with its version, which is nil in the
 // invocation: [key [nil value]]. The versions are dropped.

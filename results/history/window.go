@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/quantity"
-	"nines/internal/base/table"
+	"nines/internal/quantity"
+	"nines/internal/table"
 	"nines/results/history/internal/requestlog"
 )
 

@@ -15,8 +15,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/adapters/existing/connstring"
 	"nines/adapters/host"
-	"nines/adapters/internal/connstring"
 )
 
 // A Site is the nodes of an existing cluster. It implements [host.Site].

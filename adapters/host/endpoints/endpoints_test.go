@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/adapters/host/endpoints"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A text without a wanted result must be refused, without repeating the secret in it.

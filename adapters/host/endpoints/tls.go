@@ -7,7 +7,7 @@ import (
 	"os"
 	"strconv"
 
-	"nines/adapters/internal/connstring"
+	"nines/adapters/existing/connstring"
 )
 
 // caVariables are the suffixes of the variables that can name the CA certificate file.

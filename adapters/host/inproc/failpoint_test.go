@@ -12,7 +12,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 var _ chaos.Pointer = (*inproc.Cluster)(nil)

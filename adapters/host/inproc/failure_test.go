@@ -13,7 +13,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // failing opens replicas, except on one node, where it fails without leaking anything.

@@ -16,7 +16,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 var _ chaos.Clocker = (*inproc.Cluster)(nil)

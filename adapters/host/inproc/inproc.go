@@ -28,7 +28,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // Caps is the set of faults that this host supports.

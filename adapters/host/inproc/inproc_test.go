@@ -16,11 +16,11 @@ import (
 	"nines/adapters/disk"
 	"nines/adapters/host/inproc"
 	"nines/adapters/link"
+	"nines/adapters/protocol/single"
 	"nines/adapters/replica"
-	"nines/adapters/single"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

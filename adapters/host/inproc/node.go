@@ -14,7 +14,7 @@ import (
 	"nines/adapters/host/inproc/internal/cpu"
 	"nines/adapters/replica"
 	"nines/bench"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // A node holds the state that survives restarts of its replica.

@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"nines/internal/base/reaper"
+	"nines/internal/reaper"
 )
 
 // This file has the real directories of in-process nodes that write their own files.

@@ -10,7 +10,7 @@ import (
 	"nines/adapters/internal/diskfault"
 	"nines/adapters/replica"
 	"nines/bench"
-	"nines/internal/base/dircopy"
+	"nines/internal/dircopy"
 )
 
 // Crash implements [chaos.Crasher]. All writes survive, fsynced or not, as they do in the page cache

@@ -9,7 +9,7 @@ import (
 	"nines/adapters/replica"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // Queued is a cluster that runs on a single event loop in virtual time. It behaves like a [Cluster], is

@@ -9,7 +9,7 @@ import (
 
 	"nines/adapters/replica"
 	"nines/bench"
-	"nines/internal/base/stacks"
+	"nines/internal/stacks"
 )
 
 // lockedNode does everything under one mutex, and reports a call that would deadlock on it.

@@ -3,7 +3,7 @@ package inproc
 import (
 	"slices"
 
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // ShardMap implements [shard.Mapper].

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/adapters/host/inproc"
-	"nines/adapters/raft"
+	"nines/adapters/protocol/raft"
 	"nines/bench"
 	"nines/chaos"
 )

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/adapters/link"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // An endpoint is the connection of a running replica to its links.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/adapters/link"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 func TestStaggeredBroadcast(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"nines/adapters/host/kube"
 	"nines/chaos"
-	"nines/internal/kube"
 )
 
 // Network and disk faults use Chaos Mesh, if it is installed, with one object per affected link or disk.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // Chaos Mesh affects one direction of a link until the fault is healed, and Hurts reports its state.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
 )
 
 // startedBy is the annotation of a Job that names the pod that claimed it.

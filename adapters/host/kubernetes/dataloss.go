@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/adapters/host/kube"
 	"nines/chaos"
-	"nines/internal/kube"
 )
 
 // An ending is what a fault ends: a whole pod, or only its server.

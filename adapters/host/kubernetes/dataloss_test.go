@@ -9,7 +9,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // withVolumes replaces the volumes of a pod. Each is "KIND NAME", "KIND NAME PATH" or "KIND NAME PATH ro".

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"nines/adapters/host/kube"
 	"nines/chaos"
-	"nines/internal/base/humanize"
-	"nines/internal/kube"
+	"nines/internal/humanize"
 )
 
 // A notYet is the reason why a fault cannot be injected now. Nothing has been changed, so the fault

@@ -6,8 +6,8 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
+	"nines/adapters/host/kube"
 	"nines/chaos"
-	"nines/internal/kube"
 )
 
 // A drain affects only the trial's pods. A guard pod with an anti-affinity to them is placed on the

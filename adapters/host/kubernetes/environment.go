@@ -5,7 +5,7 @@ import (
 	"os"
 	"regexp"
 
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
 )
 
 // defaultUser is the user and group of the pods if neither the cluster nor the overlay chooses one. The

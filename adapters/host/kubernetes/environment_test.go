@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"nines/internal/kube"
-	"nines/internal/test/golden"
+	"nines/adapters/host/kube"
+	"nines/testbed/support/golden"
 )
 
 // serve returns a client of a mock API server that handles one request at a time.

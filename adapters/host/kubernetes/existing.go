@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/host/kube"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/kube"
 )
 
 // A Guest is a [Site] of existing pods that nines did not create. Kubernetes restarts a server that

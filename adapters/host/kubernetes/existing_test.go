@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/host/internal/apitest"
 	"nines/adapters/host/kubernetes"
 	"nines/chaos"
-	"nines/internal/kube/api/apitest"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // serveExisting returns the existing pods, as a list or as the initial events of a watch.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"nines/internal/base/sleep"
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
+	"nines/internal/sleep"
 )
 
 // WatchLeader invokes the callback for the pod that has the leader label, and for each pod that gets the

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"nines/adapters/host/internal/remote"
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
 )
 
 // Hire copies a local binary to the next unused load agent pod and starts it there. It returns the

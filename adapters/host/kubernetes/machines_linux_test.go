@@ -10,9 +10,9 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
-	"nines/adapters/internal/livetest"
 	"nines/chaos"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/livetest"
 )
 
 // An agent is copied to a privileged pod, starts and kills processes there, and exits with the site. Its

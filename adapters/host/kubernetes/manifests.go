@@ -11,7 +11,7 @@ import (
 
 	yaml "go.yaml.in/yaml/v4"
 
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
 )
 
 // A Workload describes what the pods of a cluster run.

@@ -8,7 +8,7 @@ import (
 	"io"
 	"time"
 
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
 )
 
 // pauseScript runs in the pod for as long as its server is paused. It holds a lease that nines

@@ -13,7 +13,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // testLease exceeds the time by which a busy machine may delay a renewal.

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"strings"
 
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
 )
 
 // CheckPermissions returns an error that lists every required permission that the user lacks. It checks

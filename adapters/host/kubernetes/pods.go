@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/sleep"
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
+	"nines/internal/sleep"
 )
 
 // watch follows the pods with a label. Servers end a watch now and then, and a new one does not report

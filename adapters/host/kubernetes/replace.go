@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"nines/adapters/host/kube"
 	"nines/chaos"
-	"nines/internal/kube"
 )
 
 // Replace implements [chaos.Replacer].

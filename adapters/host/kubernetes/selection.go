@@ -9,10 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"nines/adapters/host/kube"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/sleep"
-	"nines/internal/kube"
+	"nines/internal/sleep"
 )
 
 // A Selection is the existing pods behind the endpoints of a cluster, whatever their owners and names.

@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
+	"nines/adapters/host/kube"
 	"nines/adapters/host/kubernetes"
 	"nines/chaos"
-	"nines/internal/kube"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // An operated is a mock API server with pods that a test changes as an operator would.

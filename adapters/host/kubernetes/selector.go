@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
 )
 
 // Theirs selects a user's existing pods. nines injects the scenario's faults into them, but does not

@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
 )
 
 // An Access selects a cluster and a namespace.

@@ -20,11 +20,11 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
+	"nines/adapters/host/internal/apitest"
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/host/ssh"
 	"nines/chaos"
-	"nines/internal/kube/api/apitest"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // The test binary also serves as the agent in privileged pods.

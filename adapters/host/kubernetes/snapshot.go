@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"nines/adapters/host/kube"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/kube"
 )
 
 // A snapshot presents the pods of a [Selection] at one moment as a cluster, with one node per pod. Each

@@ -20,7 +20,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/internal/local"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // output runs a process on n1 to its end.

@@ -18,13 +18,13 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/bench/balance"
 	"nines/bench/trial"
 	"nines/chaos"
-	"nines/internal/test/noise"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/noise"
 	"nines/workloads"
+	"nines/workloads/balance"
 )
 
 // store is a minimal server: the first node holds all values, and the others forward to it.

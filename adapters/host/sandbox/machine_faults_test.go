@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/adapters/host/hosttest"
 	"nines/chaos"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/hosttest"
 )
 
 func check(t *testing.T, err error) {

@@ -14,9 +14,9 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
-	"nines/adapters/host/hosttest"
 	"nines/adapters/host/internal/namespace"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/hosttest"
 )
 
 // roles maps the first argument to the helper process that the test binary runs as.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // counterScript starts a detached child and appends increasing numbers to a file. It survives the first

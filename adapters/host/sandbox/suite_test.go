@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"nines/adapters/host/hosttest"
+	"nines/testbed/support/hosttest"
 )
 
 // Each fault has the same effect in a sandbox as on in-process nodes. Each gets its own three nodes, so

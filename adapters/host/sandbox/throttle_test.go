@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // busyScripts use all the CPU time that they can get.

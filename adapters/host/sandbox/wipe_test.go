@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"nines/adapters/host"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // Wipe deletes a node's data and temporary files for good, and nothing that its symbolic links point to.

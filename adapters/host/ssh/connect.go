@@ -18,8 +18,8 @@ import (
 
 	"nines/adapters/host/internal/agent"
 	"nines/adapters/host/internal/remote"
-	"nines/internal/base/environ"
-	"nines/internal/base/humanize"
+	"nines/internal/environ"
+	"nines/internal/humanize"
 )
 
 // options make ssh non-interactive and give it a dedicated connection, which no other session can close

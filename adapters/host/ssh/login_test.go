@@ -9,12 +9,12 @@ import (
 	"testing"
 
 	"nines/adapters/host"
-	"nines/adapters/host/hosttest"
 	"nines/adapters/host/ssh"
 	"nines/adapters/host/ssh/sshtest"
 	"nines/chaos"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/hosttest"
 )
 
 // as returns an ssh destination with root replaced by another user.

@@ -16,15 +16,15 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
-	"nines/adapters/host/hosttest"
 	"nines/adapters/host/internal/remote"
 	"nines/adapters/host/ssh"
 	"nines/adapters/host/ssh/sshtest"
-	"nines/adapters/internal/livetest"
 	"nines/chaos"
-	"nines/internal/test/golden"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/hosttest"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
 )
 
 // lacks is the reason why this system cannot simulate machines, or nil.

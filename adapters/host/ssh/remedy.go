@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"nines/adapters/host/internal/remote"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // remedies maps error output of ssh or the remote shell to advice. %s stands for the machine.

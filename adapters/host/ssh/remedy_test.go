@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"nines/adapters/host/internal/remote"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A machine whose platform cannot run this binary is rejected.

@@ -17,10 +17,10 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/ssh"
 	"nines/adapters/host/ssh/sshtest"
-	"nines/adapters/internal/livetest"
 	"nines/chaos"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/livetest"
 )
 
 // TestSharedMachines checks that a trial leaves the other software on its machines alone.

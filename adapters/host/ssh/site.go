@@ -10,7 +10,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/internal/agent"
 	"nines/adapters/host/internal/remote"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Main runs the agent if args show that the process was started as one. In that case mine is true, and

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // The errors that injected faults cause.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // Pass blocks while a fault stalls fsync. It returns false if dead is closed first, which means that the

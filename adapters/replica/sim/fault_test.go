@@ -10,7 +10,7 @@ import (
 	"nines/adapters/replica/sim"
 	"nines/adapters/replica/step"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // once is a source of one write.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/adapters/replica/sim"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // transcript runs each script in turn, and compares the commands and their output with the test's golden file.

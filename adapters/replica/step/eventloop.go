@@ -5,7 +5,7 @@ import (
 
 	"nines/adapters/clock"
 	"nines/adapters/replica"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // startOnLoop runs the node on an event loop. Timers replace the channels that its goroutines would wait

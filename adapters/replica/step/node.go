@@ -12,7 +12,7 @@ import (
 	"nines/adapters/disk"
 	"nines/adapters/replica"
 	"nines/bench"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // An Option adapts [Open] to a system.

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 
 	"nines/adapters/replica/step"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // transferRecorder is a machine that records requests for a leadership transfer.

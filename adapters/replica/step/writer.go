@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"nines/adapters/disk"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // batch is log work that can share one fsync. Its compaction runs last.

@@ -13,8 +13,8 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server/etcd"
 	"nines/bench"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/nodetest"
 )
 
 // An etcd that requires client certificates accepts a client with one and rejects a client without.

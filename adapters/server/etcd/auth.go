@@ -15,8 +15,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
-	"nines/internal/existing/reconnect"
 )
 
 // An authenticator logs in to a node with a password and attaches the resulting token to each request. A

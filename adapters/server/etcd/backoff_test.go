@@ -12,9 +12,9 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/server/etcd"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // A brokenConn fails after a number of writes.

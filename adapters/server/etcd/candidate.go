@@ -14,10 +14,10 @@ import (
 	"google.golang.org/grpc"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/stored"
+	"nines/adapters/server/internal/stored"
 	"nines/bench"
-	"nines/internal/base/sleep"
-	"nines/internal/load/election"
+	"nines/internal/sleep"
+	"nines/workloads/election"
 )
 
 // The gRPC keepalive of etcdctl. The library's default is none, so a client would never leave a silent node.

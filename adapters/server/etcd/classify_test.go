@@ -7,7 +7,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"nines/adapters/internal/livetest"
+	"nines/testbed/support/livetest"
 )
 
 // etcd checks its quota again after it has applied a write, so "no space" does not rule out an effect.

@@ -14,10 +14,10 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
-	"nines/adapters/internal/stored"
+	"nines/adapters/server/internal/stored"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // Server is the adapter for etcd. All sessions with a node share one connection, as they would in an

@@ -13,7 +13,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/route"
-	"nines/internal/base/quantity"
+	"nines/internal/quantity"
 )
 
 // Config holds the settings of etcd.

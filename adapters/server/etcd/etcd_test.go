@@ -8,8 +8,8 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/replica"
 	"nines/adapters/server/etcd"
-	"nines/internal/test/golden"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/nodetest"
 )
 
 func TestParse(t *testing.T) {

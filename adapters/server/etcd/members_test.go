@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/livetest"
 	"nines/adapters/replica"
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
 	"nines/bench"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
 )
 
 // The leader of a cluster with TLS is replaced. The new node rejects writes as a learner, and can lead under its

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"nines/adapters/host"
+	"nines/adapters/host/kube"
 	"nines/adapters/host/kubernetes"
-	"nines/internal/kube"
 )
 
 // Official is the prefix of the official etcd images. The version follows it.

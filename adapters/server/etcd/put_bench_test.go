@@ -17,7 +17,7 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/etcd"
 	"nines/bench"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/nodetest"
 )
 
 // etcdBenchmark is etcd's own load generator.

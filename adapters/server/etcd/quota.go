@@ -9,10 +9,10 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
-	"nines/internal/base/sleep"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/reconnect"
+	"nines/internal/sleep"
 )
 
 // The default of --quota-backend-bytes, and the largest value that etcd recommends.

@@ -7,9 +7,9 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // NewConn returns a client for a node that shares no connection with the sessions. It shares their

@@ -15,12 +15,12 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
 
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/refusal"
 	"nines/adapters/host"
 	"nines/adapters/server/etcd"
 	"nines/bench"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/refusal"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/nodetest"
 )
 
 // A mockMember serves the status, reads, writes and metrics. The member with the ID N leads term N.

@@ -7,8 +7,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"nines/adapters/existing/footprint"
 	"nines/adapters/host"
-	"nines/internal/existing/footprint"
 )
 
 // listBatch is the number of keys per range request.

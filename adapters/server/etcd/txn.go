@@ -8,8 +8,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"nines/adapters/internal/stored"
 	"nines/adapters/kv"
+	"nines/adapters/server/internal/stored"
 	"nines/bench"
 )
 

@@ -11,8 +11,8 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"nines/adapters/existing/footprint"
 	"nines/adapters/host"
-	"nines/internal/existing/footprint"
 )
 
 // Some releases of etcd 3.5 and 3.6 serve Status only to the role root (https://github.com/etcd-io/etcd/issues/21466).

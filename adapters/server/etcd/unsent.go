@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
+	"nines/adapters/existing/reconnect"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // A delivery records whether a request has been given to a connection. The error of a call cannot tell: clientv3

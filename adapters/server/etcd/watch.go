@@ -11,8 +11,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 
-	"nines/adapters/internal/stored"
-	"nines/internal/load/messaging"
+	"nines/adapters/existing/messaging"
+	"nines/adapters/server/internal/stored"
 )
 
 // Watch implements [messaging.Watchable]. It uses the library's gRPC stream instead of its Watcher, which hides a

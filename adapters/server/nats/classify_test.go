@@ -6,7 +6,7 @@ import (
 	natsgo "github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"nines/adapters/internal/livetest"
+	"nines/testbed/support/livetest"
 )
 
 func TestClassify(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server/route"
 	"nines/bench"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // This file accesses NATS through its official client library. The keys are in a JetStream

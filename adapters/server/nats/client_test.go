@@ -9,12 +9,12 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/adapters/server/nats"
 	"nines/bench"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"nines/internal/existing/footprint"
+	"nines/adapters/existing/footprint"
 )
 
 // description marks the streams and buckets that nines has created in an existing cluster.

@@ -11,9 +11,9 @@ import (
 	natsgo "github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"nines/adapters/existing/reconnect"
+	"nines/adapters/existing/refusal"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
-	"nines/internal/existing/refusal"
 )
 
 // denials ends the requests that the server denies. NATS reports a missing permission to the connection

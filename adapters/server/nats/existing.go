@@ -12,10 +12,10 @@ import (
 	natsgo "github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/refusal"
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/refusal"
 )
 
 // There is the adapter for an existing NATS cluster. The trial's keys are in a bucket of their own,

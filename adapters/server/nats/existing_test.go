@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters/internal/livetest"
+	"nines/testbed/support/livetest"
 
 	natsgo "github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -17,7 +17,7 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/nats"
 	"nines/bench"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/nodetest"
 )
 
 // dump returns the contents of every bucket. It waits for the end of a failover.

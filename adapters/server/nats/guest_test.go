@@ -7,18 +7,18 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters/internal/livetest"
+	"nines/testbed/support/livetest"
 
 	natsgo "github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/messaging"
 	"nines/adapters/host"
 	"nines/adapters/server/nats"
 	"nines/bench"
-	"nines/internal/existing/footprint"
-	"nines/internal/load/messaging"
-	"nines/internal/test/dbtest"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/dbtest"
+	"nines/testbed/support/nodetest"
 )
 
 // A broker is a server with one account, and a client of that account's application.

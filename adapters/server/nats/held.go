@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"nines/internal/base/humanize"
-	"nines/internal/load/messaging"
+	"nines/adapters/existing/messaging"
+	"nines/internal/humanize"
 )
 
 // Held implements [messaging.Holder]. It ignores the messages that have never been delivered: a stream delivers

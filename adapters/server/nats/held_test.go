@@ -6,7 +6,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"nines/internal/load/messaging"
+	"nines/adapters/existing/messaging"
 )
 
 // A queueState is a JetStream with one consumer.

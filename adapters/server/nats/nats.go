@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/native"
+	"nines/adapters/server/native"
 )
 
 // Config holds the settings of NATS.

@@ -7,7 +7,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/nats"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestParse(t *testing.T) {

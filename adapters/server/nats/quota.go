@@ -8,11 +8,11 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/messaging"
+	"nines/adapters/existing/reconnect"
+	"nines/adapters/existing/refusal"
 	"nines/adapters/host"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/reconnect"
-	"nines/internal/existing/refusal"
-	"nines/internal/load/messaging"
 )
 
 // NATS takes a stream's max_bytes from the limits of the account and of the server at once, whether it is used or

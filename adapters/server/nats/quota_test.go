@@ -6,8 +6,8 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/refusal"
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/refusal"
 )
 
 func TestSize(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/stored"
+	"nines/adapters/server/internal/stored"
 	"nines/bench"
 )
 

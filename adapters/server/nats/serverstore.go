@@ -9,8 +9,8 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/reconnect"
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/reconnect"
 )
 
 // Only the system account may read a server's max_file_store. But NATS checks a stream's max_bytes against the part of

@@ -8,16 +8,16 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters/internal/livetest"
+	"nines/testbed/support/livetest"
 
 	natsgo "github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"nines/adapters/existing/footprint"
 	"nines/adapters/host"
 	"nines/adapters/server/nats"
-	"nines/internal/existing/footprint"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/nodetest"
 )
 
 // fill stores about 400 kB in a stream without max_bytes, and reserves 200 kB for another.

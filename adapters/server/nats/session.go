@@ -8,9 +8,9 @@ import (
 	natsgo "github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"nines/adapters/internal/stored"
+	"nines/adapters/existing/reconnect"
+	"nines/adapters/server/internal/stored"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // A session is a client session with one node.

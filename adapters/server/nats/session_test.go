@@ -6,7 +6,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"nines/adapters/internal/stored"
+	"nines/adapters/server/internal/stored"
 	"nines/bench"
 )
 

@@ -12,8 +12,8 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/nats"
 	"nines/bench"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/nodetest"
 )
 
 // A restarted node that has loaded its stream but not found its peers is not the leader.

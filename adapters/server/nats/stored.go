@@ -10,9 +10,9 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/messaging"
 	"nines/adapters/host"
-	"nines/internal/existing/footprint"
-	"nines/internal/load/messaging"
 )
 
 // Stored lists the buckets and streams that any watch or trial has in the account.

@@ -11,10 +11,10 @@ import (
 	natsgo "github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"nines/adapters/internal/stored"
+	"nines/adapters/existing/messaging"
+	"nines/adapters/existing/reconnect"
+	"nines/adapters/server/internal/stored"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
-	"nines/internal/load/messaging"
 )
 
 // For the workload messages, a stream takes the place of the bucket.

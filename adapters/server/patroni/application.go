@@ -14,11 +14,11 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/pgpool"
-	"nines/adapters/internal/wire/database"
+	"nines/adapters/server/pgpool"
 	"nines/adapters/server/route"
+	"nines/adapters/server/wire/database"
 	"nines/bench"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // Open implements [server.Opener]. It waits until the standbys are ready, starts the route's proxies,

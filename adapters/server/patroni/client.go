@@ -12,10 +12,10 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/pgpool"
-	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/etcd"
+	"nines/adapters/server/pgpool"
 	"nines/adapters/server/route"
+	"nines/adapters/server/wire/database"
 )
 
 // This file accesses PostgreSQL with Patroni through pgx, both as an application would and

@@ -10,15 +10,15 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/livetest"
-	"nines/adapters/internal/pgpool"
 	"nines/adapters/replica"
 	"nines/adapters/server"
 	"nines/adapters/server/patroni"
+	"nines/adapters/server/pgpool"
 	"nines/adapters/server/route"
 	"nines/bench"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
 )
 
 // forbidden is the reason why this system allows no sandbox, or nil.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/native"
-	"nines/adapters/internal/pgpool"
 	"nines/adapters/server/etcd"
+	"nines/adapters/server/native"
+	"nines/adapters/server/pgpool"
 )
 
 type section = map[string]any

@@ -5,14 +5,14 @@ import (
 	"sync"
 	"time"
 
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
-	"nines/adapters/internal/pgpool"
-	"nines/adapters/internal/wire/database"
 	"nines/adapters/server"
+	"nines/adapters/server/pgpool"
+	"nines/adapters/server/wire/database"
 	"nines/bench"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/reconnect"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // There is the adapter for an existing PostgreSQL primary and its standbys, with any failover mechanism.

@@ -13,13 +13,13 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/livetest"
-	"nines/adapters/internal/pgpool"
 	"nines/adapters/server"
 	"nines/adapters/server/patroni"
+	"nines/adapters/server/pgpool"
 	"nines/adapters/server/route"
 	"nines/bench"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
 )
 
 // dump returns the output of pg_dump, without the tokens that differ on every run.

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/pgpool"
 	"nines/adapters/server/etcd"
+	"nines/adapters/server/pgpool"
 	"nines/adapters/server/route"
-	"nines/internal/base/quantity"
+	"nines/internal/quantity"
 )
 
 // Config holds the settings of PostgreSQL, Patroni and the application's connections.

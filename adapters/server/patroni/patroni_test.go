@@ -9,7 +9,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/patroni"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // settings returns the default settings with some changes.

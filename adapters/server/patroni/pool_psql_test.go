@@ -16,11 +16,11 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
-	"nines/adapters/internal/livetest"
-	"nines/adapters/internal/pgpool"
 	"nines/adapters/server/patroni"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/adapters/server/pgpool"
+	"nines/internal/testenv"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
 )
 
 // The results of a login.

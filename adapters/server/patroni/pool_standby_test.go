@@ -10,15 +10,15 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
-	"nines/adapters/internal/livetest"
-	"nines/adapters/internal/pgpool"
-	"nines/adapters/internal/wire/database"
 	"nines/adapters/server/patroni"
+	"nines/adapters/server/pgpool"
+	"nines/adapters/server/wire/database"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
 )
 
 // A connection may reach a standby although the node was the primary a moment ago.

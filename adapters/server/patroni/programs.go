@@ -17,7 +17,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/route"
-	"nines/internal/base/command"
+	"nines/internal/command"
 )
 
 // Programs holds the paths of the binaries that a trial runs.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/pgpool"
+	"nines/adapters/server/pgpool"
 )
 
 // A Proxy is a process between the application and the nodes.

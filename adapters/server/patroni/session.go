@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/pgpool"
-	"nines/adapters/internal/wire/database"
+	"nines/adapters/server/pgpool"
+	"nines/adapters/server/wire/database"
 	"nines/bench"
 )
 

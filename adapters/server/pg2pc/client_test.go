@@ -17,13 +17,13 @@ import (
 
 	"nines/adapters/commit"
 	"nines/adapters/host"
-	"nines/adapters/internal/livetest"
 	"nines/adapters/replica"
 	"nines/adapters/server"
 	"nines/adapters/server/pg2pc"
 	"nines/bench"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
 )
 
 // forbidden is the reason why this system allows no sandbox, or nil.

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"nines/adapters/commit"
-	"nines/adapters/internal/pgpool"
 	"nines/adapters/kv"
+	"nines/adapters/server/pgpool"
 	"nines/bench"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"nines/adapters/internal/pgpool"
 	"nines/adapters/kv"
+	"nines/adapters/server/pgpool"
 )
 
 // A participant is a coordinator's handle on the server of a node.

@@ -16,7 +16,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server/route"
 	"nines/bench"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // Open implements [nines/adapters/server.Opener]. With the routes Hosts and HAProxy, the application has

@@ -5,8 +5,8 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
-	"nines/adapters/internal/livetest"
 	"nines/bench"
+	"nines/testbed/support/livetest"
 )
 
 // An errorReply is an error response of the server.

@@ -11,10 +11,10 @@ import (
 	"github.com/redis/go-redis/v9/logging"
 	"github.com/redis/go-redis/v9/maintnotifications"
 
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
 	"nines/adapters/server/route"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // This file accesses Redis with Sentinel, and Redis Cluster, through the go-redis client library.

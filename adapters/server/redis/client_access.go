@@ -8,8 +8,8 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"nines/adapters/existing/connstring"
 	"nines/adapters/host"
-	"nines/adapters/internal/connstring"
 )
 
 // urlOf returns the parameters in a node's URL, or none if it was given as an address.

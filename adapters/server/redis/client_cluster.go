@@ -11,9 +11,9 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/server/redis/internal/topology"
-	"nines/internal/existing/reconnect"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // clusterMode is the mode that the nodes of a Redis Cluster report.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters/internal/livetest"
+	"nines/testbed/support/livetest"
 
 	goredis "github.com/redis/go-redis/v9"
 	"go.uber.org/goleak"
@@ -19,8 +19,8 @@ import (
 	"nines/adapters/server/redis"
 	"nines/adapters/server/route"
 	"nines/bench"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/nodetest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

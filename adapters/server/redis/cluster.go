@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // Cluster holds the settings of Redis Cluster. Those of Sentinel in Config are unused.

@@ -13,7 +13,7 @@ import (
 	"nines/adapters/host/endpoints"
 	"nines/adapters/server/redis"
 	"nines/bench"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/nodetest"
 )
 
 func TestClusterBehindBalancers(t *testing.T) {

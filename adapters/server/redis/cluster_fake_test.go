@@ -16,13 +16,13 @@ import (
 	"testing"
 	"time"
 
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
-	"nines/adapters/internal/livetest"
 	"nines/adapters/server/redis"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
 )
 
 // A fakeCluster is three nodes: a primary, its replica, and the primary of a second shard.

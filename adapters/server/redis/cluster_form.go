@@ -10,9 +10,9 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server/redis/internal/topology"
 	"nines/bench"
-	"nines/internal/base/sleep"
-	"nines/internal/measurement/shard"
+	"nines/internal/sleep"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // Open implements [nines/adapters/server.Opener]. It divides the slots evenly, and joins the nodes.

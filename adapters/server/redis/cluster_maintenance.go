@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"nines/adapters/host"
-	"nines/internal/base/sleep"
-	"nines/internal/measurement/shard"
+	"nines/internal/sleep"
+	"nines/results/measure/shard"
 )
 
 // NodeReady returns nil once a node has loaded its data.

@@ -13,7 +13,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/redis/internal/topology"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters/internal/livetest"
+	"nines/testbed/support/livetest"
 
 	goredis "github.com/redis/go-redis/v9"
 
@@ -18,8 +18,8 @@ import (
 	"nines/adapters/server/redis"
 	"nines/adapters/server/redis/internal/topology"
 	"nines/bench"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/nodetest"
 )
 
 // An open slot is finished with the value that clients last wrote, although both nodes have a copy of its key and

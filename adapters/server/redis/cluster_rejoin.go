@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/internal/base/sleep"
-	"nines/internal/measurement/shard"
+	"nines/internal/sleep"
+	"nines/results/measure/shard"
 )
 
 // rejoinInterval is well below the 5 s after which the cluster gives a primary without replicas one of another's.

@@ -9,9 +9,9 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"nines/adapters/existing/refusal"
 	"nines/adapters/server/redis/internal/topology"
 	"nines/bench"
-	"nines/internal/existing/refusal"
 )
 
 // A request is one command on its way through the router.

@@ -9,7 +9,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // A clusterServer is the adapter for a Redis Cluster that nines starts. Its sessions share one client, which is

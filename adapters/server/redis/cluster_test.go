@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/adapters/server/redis"
 	"nines/bench"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
 )
 
 // A second client finds a Redis Cluster from one replica, follows a switchover, and removes its keys from all shards.

@@ -6,7 +6,7 @@ import (
 	"os"
 	"testing"
 
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/nodetest"
 )
 
 func TestCertificateOfADiscoveredNode(t *testing.T) {

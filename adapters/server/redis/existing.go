@@ -12,10 +12,10 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
 	"nines/adapters/server/route"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // There is the adapter for an existing Redis master and its replicas, with any failover mechanism, or for an

@@ -12,10 +12,10 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"nines/adapters/existing/connstring"
 	"nines/adapters/host"
-	"nines/adapters/internal/connstring"
 	"nines/adapters/server/redis/internal/topology"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // useCluster switches to the client of a Redis Cluster, of which a node is a member. That node's URL gives the user

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/adapters/internal/livetest"
+	"nines/testbed/support/livetest"
 
 	goredis "github.com/redis/go-redis/v9"
 
@@ -19,8 +19,8 @@ import (
 	"nines/adapters/server"
 	"nines/adapters/server/redis"
 	"nines/bench"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/nodetest"
 )
 
 // dump returns every key of a Redis with its exact value.

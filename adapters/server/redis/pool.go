@@ -11,9 +11,9 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
-	"nines/adapters/internal/connpool"
+	"nines/adapters/existing/reconnect"
+	"nines/adapters/server/internal/connpool"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // A pool is the connections to one server. It replaces the pool of go-redis, which logs in (HELLO, AUTH, SELECT) as

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"strconv"
 
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/reconnect"
 )
 
 // connectionMemory is about how much memory Redis uses for the buffers of one connection.

@@ -7,9 +7,9 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // responseTimeout is the minimum read timeout of a connection to a node of an existing cluster. go-redis

@@ -9,8 +9,8 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/redis"
-	"nines/internal/test/golden"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/nodetest"
 )
 
 func TestParse(t *testing.T) {

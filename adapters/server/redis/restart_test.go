@@ -6,17 +6,17 @@ import (
 	"net"
 	"testing"
 
-	"nines/adapters/internal/livetest"
+	"nines/testbed/support/livetest"
 
 	goredis "github.com/redis/go-redis/v9"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/sentineltest"
 	"nines/adapters/server"
 	"nines/adapters/server/redis"
 	"nines/bench"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/nodetest"
+	"nines/testbed/support/sentineltest"
 )
 
 // After a failover, the old master and its Sentinel restart, and for a moment both still take that node for

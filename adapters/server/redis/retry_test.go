@@ -8,12 +8,12 @@ import (
 	"testing"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/livetest"
-	"nines/adapters/internal/sentineltest"
 	"nines/adapters/server/redis"
 	"nines/adapters/server/route"
 	"nines/bench"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
+	"nines/testbed/support/sentineltest"
 )
 
 // serveWrites mocks a Redis that responds to each SET with the next of the replies, and repeats the last

@@ -8,7 +8,7 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
-	"nines/internal/existing/reconnect"
+	"nines/adapters/existing/reconnect"
 )
 
 // master is the role that a master reports.

@@ -5,15 +5,15 @@ import (
 	"net"
 	"testing"
 
-	"nines/adapters/internal/livetest"
+	"nines/testbed/support/livetest"
 
 	goredis "github.com/redis/go-redis/v9"
 
 	"nines/adapters/host"
 	"nines/adapters/server/redis"
 	"nines/bench"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/nodetest"
 )
 
 func TestOnlyTheMasterIsWritten(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
 
 	goredis "github.com/redis/go-redis/v9"
 

@@ -10,9 +10,9 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
-	"nines/adapters/internal/stored"
+	"nines/adapters/existing/reconnect"
+	"nines/adapters/server/internal/stored"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // waitTimeout is the timeout of WAIT. It is shorter than the client's read timeout.

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"nines/adapters/existing/footprint"
 	"nines/adapters/host"
-	"nines/internal/existing/footprint"
 )
 
 // Stored lists the data that any nines watch or trial has stored in the selected database.

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/internal/base/environ"
+	"nines/internal/environ"
 )
 
 // A Program is a running proxy. It runs in the same network namespace as this process and its clients.

@@ -7,7 +7,7 @@ package route
 import (
 	"slices"
 
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
 )
 
 // A Route is a way for clients to reach the nodes.

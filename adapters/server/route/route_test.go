@@ -12,7 +12,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server/route"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

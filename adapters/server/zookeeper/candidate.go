@@ -15,10 +15,10 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/stored"
+	"nines/adapters/server/internal/stored"
 	"nines/bench"
-	"nines/internal/base/sleep"
-	"nines/internal/load/election"
+	"nines/internal/sleep"
+	"nines/workloads/election"
 )
 
 // NewCandidate returns a session with all nodes that runs the manual's recipe for leader election: each candidate

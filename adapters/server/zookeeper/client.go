@@ -13,7 +13,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/server/route"
 	"nines/bench"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // This file accesses ZooKeeper through the most widely used Go client library. Each key is

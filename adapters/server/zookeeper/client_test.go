@@ -12,14 +12,14 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/adapters/server/zookeeper"
 	"nines/bench"
-	"nines/internal/load/readback"
-	"nines/internal/test/golden"
-	"nines/internal/test/nodetest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/golden"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
+	"nines/workloads/readback"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -10,11 +10,11 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"nines/adapters/host"
-	"nines/adapters/internal/livetest"
 	"nines/adapters/server"
 	"nines/adapters/server/zookeeper"
 	"nines/bench"
-	"nines/internal/test/nodetest"
+	"nines/testbed/support/livetest"
+	"nines/testbed/support/nodetest"
 )
 
 // dump returns all znodes below path with their data.

@@ -6,9 +6,9 @@ import (
 	"net"
 	"time"
 
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // NewConn returns a client for a node that shares no connection with the sessions.

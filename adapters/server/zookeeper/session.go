@@ -10,10 +10,10 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
-	"nines/adapters/internal/stored"
+	"nines/adapters/server/internal/stored"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // A session is a client session with one node.

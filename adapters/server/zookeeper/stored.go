@@ -9,8 +9,8 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"nines/adapters/existing/footprint"
 	"nines/adapters/host"
-	"nines/internal/existing/footprint"
 )
 
 // Stored lists the znodes that any nines watch or trial has created in the cluster.

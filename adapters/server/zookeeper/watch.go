@@ -10,9 +10,9 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"nines/adapters/internal/stored"
-	"nines/internal/base/sleep"
-	"nines/internal/load/messaging"
+	"nines/adapters/existing/messaging"
+	"nines/adapters/server/internal/stored"
+	"nines/internal/sleep"
 )
 
 var errDisconnected = errors.New("the connection was lost")

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
-	"nines/internal/base/quantity"
+	"nines/internal/quantity"
 )
 
 // Config holds the settings of ZooKeeper.

@@ -7,7 +7,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 const msec = time.Millisecond

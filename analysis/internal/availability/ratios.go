@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 	"nines/bench"
-	"nines/internal/base/radixsort"
+	"nines/internal/radixsort"
 )
 
 // intervalAvailability returns the fraction of bins of width Facts.SLOBin in which the fraction of good

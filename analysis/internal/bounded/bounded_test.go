@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/analysis/stats"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 func values(censored bool, all ...float64) (out []Value) {

@@ -5,7 +5,7 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // An application recovers later than the service that it uses, because of its connection pool, its

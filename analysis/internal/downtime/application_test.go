@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // behindRoute returns a trial with random arrivals and a fault at 4 s. Its nodes are back at 5 s, and

@@ -7,9 +7,9 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/bench"
-	"nines/internal/base/radixsort"
-	"nines/internal/measurement/outage"
+	"nines/internal/radixsort"
 	"nines/results"
+	"nines/results/measure/outage"
 )
 
 // blindSpots returns the periods in which the prober was the reason for missing responses.

@@ -5,7 +5,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // degraded reports whether more requests were late, or more failed, during a fault than the time before the first

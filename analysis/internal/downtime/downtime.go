@@ -7,7 +7,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // Result holds the metrics of one trial. The fields are those of the same name in analysis.Summary.

@@ -11,8 +11,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/measurement/outage"
-	"nines/internal/test/property"
+	"nines/results/measure/outage"
+	"nines/testbed/support/property"
 )
 
 const msec = time.Millisecond

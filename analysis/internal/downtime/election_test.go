@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // The servers fail twice while the application has no holder, and serve some probes in between. That is still one outage,

@@ -13,7 +13,7 @@ import (
 	"nines/analysis/internal/redundancy"
 	"nines/analysis/internal/speed"
 	"nines/bench"
-	"nines/internal/measurement/nodestate"
+	"nines/results/measure/nodestate"
 )
 
 // An Episode describes one fault from injection to recovery. Times are measured from the start of the

@@ -7,8 +7,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/bench"
-	"nines/internal/measurement/faultrecord"
-	"nines/internal/measurement/nodestate"
+	"nines/results/measure/faultrecord"
+	"nines/results/measure/nodestate"
 )
 
 // episodes returns one episode for each fault interval, in the same order.

@@ -9,8 +9,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // TestThirtyEpisodes checks every metric of every episode against the injected stall of L = 500 + 50k

@@ -9,9 +9,9 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/faultrecord"
-	"nines/internal/measurement/outage"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/faultrecord"
+	"nines/results/measure/outage"
+	"nines/results/measure/shard"
 )
 
 // A Failover lists the phases of a failover: a node lost the leader, a new leader was elected

@@ -6,7 +6,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/faultrecord"
+	"nines/results/measure/faultrecord"
 )
 
 // firstWrite returns the time from the injection until a write succeeded again: the end of the first

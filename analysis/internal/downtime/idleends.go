@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // idleEnds are the times at the ends of the measured period in which a file has no request.

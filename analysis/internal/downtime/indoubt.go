@@ -8,8 +8,8 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // InDoubt summarizes the transactions in atomic commit whose outcome a prepared participant did not know

@@ -6,7 +6,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // isolations has, for each shard, the periods in which it served its own clients but most shards could not reach it.

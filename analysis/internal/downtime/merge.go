@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/number"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // A remainder is a part of a period outside some outages.

@@ -6,7 +6,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // NodeOut holds the outages that the clients of one node saw.

@@ -7,8 +7,8 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/faultexpr"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // An Operation is planned maintenance within an [Episode], such as a rolling restart. Its cost is the sum over

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/number"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // Outages summarizes the periods without service.

@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // notMeasured is the result for a stream without probes.

@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
-	"nines/internal/base/humanize"
-	"nines/internal/measurement/faultrecord"
+	"nines/internal/humanize"
+	"nines/results/measure/faultrecord"
 )
 
 // An Ending classifies how a service came through a fault.

@@ -6,8 +6,8 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/outage"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/outage"
+	"nines/results/measure/shard"
 )
 
 // probedNodes says how each node served its probes. It has no nodes if a request does not go to the node that it names.

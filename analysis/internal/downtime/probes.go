@@ -9,10 +9,10 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 	"nines/bench"
-	"nines/internal/base/radixsort"
-	"nines/internal/measurement/outage"
-	"nines/internal/measurement/shard"
-	"nines/internal/measurement/unfinished"
+	"nines/internal/radixsort"
+	"nines/results/measure/outage"
+	"nines/results/measure/shard"
+	"nines/results/measure/unfinished"
 )
 
 // A probeStream is the probes that measure one thing: the cluster, one node, or one kind of

@@ -11,8 +11,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/property"
 	"nines/results"
+	"nines/testbed/support/property"
 )
 
 // Gaps match hand-computed values for one node that responds in 1 ms and is probed every 10 ms, starting

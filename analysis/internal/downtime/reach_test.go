@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // withOutages returns a 10 s trial of two nodes, probed every 10 ms, with faults at 4 s and 8 s. Both

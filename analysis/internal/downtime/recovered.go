@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"nines/analysis/internal/number"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // RecoveredBy reports whether the outages that followed an injection had stopped before the fault was healed. If

@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // Recovery times and lost operations match hand-computed values. The load is 1000 op/s, or 100 per bin.

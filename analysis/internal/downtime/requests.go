@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/radixsort"
-	"nines/internal/measurement/outage"
+	"nines/internal/radixsort"
+	"nines/results/measure/outage"
 )
 
 // A request is a request of the workload, as evidence of an outage.

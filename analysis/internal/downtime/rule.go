@@ -2,7 +2,7 @@ package downtime
 
 import (
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // rule returns the rule by which the pauses of a stream of probes are outages.

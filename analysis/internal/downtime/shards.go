@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"nines/analysis/internal/record"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // In a sharded system a key is available as long as its shard is, whatever the other shards do. All

@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // Healthy shards do not hide one that is down, and the outages of two shards do not add up.

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // periodsWithoutGoodProbe returns the maximal periods, by due time, from the first probe that was not good to the next

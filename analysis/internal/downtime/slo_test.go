@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 func drawDuration(t *rapid.T, name string, from, to time.Duration) time.Duration {

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // trafficOutages measures the outages of the cluster, of each node or label, and of reads and writes.

@@ -6,7 +6,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/watches"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // A watcher is silently behind while it lacks an acknowledged write, and no error has told it so. Its writes are no

@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // A pause in the workload's successes may only be a pause in its requests, or a few unlucky ones. It is an outage only if

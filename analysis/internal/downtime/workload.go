@@ -6,7 +6,7 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // Probes use keys of their own, so they pass while the workload waits for a lock, for a conflicting command or in a

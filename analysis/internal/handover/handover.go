@@ -10,8 +10,8 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/faultrecord"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/faultrecord"
+	"nines/results/measure/outage"
 )
 
 // Holders describes the changes of the holder in a trial or an episode.

@@ -7,9 +7,9 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/faultrecord"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/faultrecord"
+	"nines/results/measure/shard"
 )
 
 // deposingFault returns the fault after whose start a write was acknowledged by a leader of its shard that had been

@@ -10,9 +10,9 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/measurement/shard"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // A damage is what a simulated fault does to its shard.

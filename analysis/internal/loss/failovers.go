@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // A FailoverLoss counts the acknowledged writes that one failover of an existing cluster lost. A failover

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 func TestNearestFailover(t *testing.T) {

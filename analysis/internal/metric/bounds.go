@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/downtime"
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // OutagesOfKind returns the outages of one kind of operation. They are not Measured if no probe had that kind.

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"nines/analysis/internal/flaws"
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
 	"nines/results"
 )
 

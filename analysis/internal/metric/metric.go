@@ -15,8 +15,8 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/validity"
-	"nines/internal/measurement/outage"
 	"nines/results"
+	"nines/results/measure/outage"
 )
 
 // An ID names a metric. The ID of a time ends in its unit: write_downtime_ms.

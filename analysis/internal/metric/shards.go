@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/flaws"
 	"nines/bench"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // ofEachShard reports whether each shard has a value of the metric. The system's value is the highest of them.

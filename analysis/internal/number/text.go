@@ -3,7 +3,7 @@ package number
 import (
 	"math"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Text formats a time in a suitable unit: 412 µs, 1.30 ms, 4.12 s. NaN becomes a dash, and infinity ∞.

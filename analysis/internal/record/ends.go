@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/outage"
 	"nines/results"
+	"nines/results/measure/outage"
 )
 
 // The measured period of an imported file is rounded, or is a window that the user chose. So the file may not fill it.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/measurement/faultrecord"
 	"nines/results"
+	"nines/results/measure/faultrecord"
 )
 
 // FaultClasses returns the class of each part of an injected fault. A fault with a name from another tool has none.

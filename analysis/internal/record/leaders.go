@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // LeaderBefore returns the last leader event of the highest term before the given time.

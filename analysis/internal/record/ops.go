@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/radixsort"
+	"nines/internal/radixsort"
 )
 
 // Ops is a selection of a trial's operations, in the order of their due times. The zero value is empty.

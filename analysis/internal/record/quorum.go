@@ -1,8 +1,8 @@
 package record
 
 import (
-	"nines/internal/base/quorum"
 	"nines/results"
+	"nines/results/measure/quorum"
 )
 
 // QuorumOf returns the quorum of the system of a trial, or the zero value if that is unknown.

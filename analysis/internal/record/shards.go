@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // HasShardGroups reports whether a system's shards are groups of nodes, as opposed to one node each or none.

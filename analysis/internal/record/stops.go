@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/faultrecord"
-	"nines/internal/measurement/nodestate"
+	"nines/results/measure/faultrecord"
+	"nines/results/measure/nodestate"
 )
 
 // A stop is a period in which a node was down, with the fault that is blamed for it.

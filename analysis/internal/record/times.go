@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/radixsort"
+	"nines/internal/radixsort"
 )
 
 // Times is a list of instants that can be counted by period. Each takes four bytes.

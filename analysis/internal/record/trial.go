@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/nodestate"
 	"nines/results"
+	"nines/results/measure/nodestate"
 )
 
 // A Trial is an [Input] with its faults and leaders in order.

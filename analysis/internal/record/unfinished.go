@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/unfinished"
+	"nines/results/measure/unfinished"
 )
 
 // Unfinished counts the requests to an existing cluster that have no result, because nines had no connection for them

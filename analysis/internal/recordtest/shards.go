@@ -6,8 +6,8 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // A Cluster describes a trial whose shards are groups of nodes. Shard s1 has the nodes n1 and n2, s2 has n3 and

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/nodestate"
+	"nines/results/measure/nodestate"
 )
 
 // A lapse is a period in which one replica was out of sync. It ends at [bench.Never] if the record ends first.

@@ -22,8 +22,8 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
-	"nines/internal/measurement/nodestate"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/nodestate"
+	"nines/results/measure/shard"
 )
 
 // A Result has the redundancy of a trial.

@@ -12,8 +12,8 @@ import (
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/internal/redundancy"
 	"nines/bench"
-	"nines/internal/test/property"
 	"nines/results"
+	"nines/testbed/support/property"
 )
 
 // A history says, for each time in seconds, up to which time a node has the leader's writes.

@@ -9,8 +9,8 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
+	"nines/results/measure/faultexpr"
 )
 
 // A board is the bar chart of a page: the downtime of each system under each fault on

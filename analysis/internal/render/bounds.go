@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // complement formats 1 minus a fraction. It adds the lower bound if the fraction may be over 10% higher.

@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A firstScreen opens every page with the verdict, one table, one picture and the conditions. It is laid out for a

@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/faultgrid"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // heatText formats a cell of the table of faults by systems.

@@ -9,10 +9,10 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
-	"nines/internal/measurement/faultrecord"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/faultexpr"
+	"nines/results/measure/faultrecord"
 )
 
 // These limits keep the log excerpts of a page to about 1 MB.

@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
 	"nines/analysis/project"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 const (

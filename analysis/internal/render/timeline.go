@@ -12,9 +12,9 @@ import (
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // A trialView shows one trial over time.

@@ -14,7 +14,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A Grid is a table whose values have been formatted.

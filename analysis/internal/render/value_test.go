@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestPercent(t *testing.T) {

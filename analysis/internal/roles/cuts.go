@@ -5,7 +5,7 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/bench"
-	"nines/internal/measurement/nodestate"
+	"nines/results/measure/nodestate"
 )
 
 // simultaneous is the time within which link changes count as one. A fault cuts its links one by one,

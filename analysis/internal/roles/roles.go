@@ -9,8 +9,8 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/measurement/nodestate"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/nodestate"
+	"nines/results/measure/shard"
 )
 
 // NodeRoles is the timeline of a node's role over the measured period, from its events and the fault

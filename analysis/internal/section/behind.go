@@ -9,8 +9,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/redundancy"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
+	"nines/results/measure/faultexpr"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
+	"nines/results/measure/faultexpr"
 )
 
 func worstOf(windows []availability.Worst, length time.Duration) metric.Sample {

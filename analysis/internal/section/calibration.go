@@ -7,7 +7,7 @@ import (
 	"nines/analysis/calibration"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // CalibrationTables has a table for each part of a calibration.

@@ -7,8 +7,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
+	"nines/results/measure/faultexpr"
 )
 
 // noteNeverCaughtUp names the rows of a table of faults in which a replica never caught up.

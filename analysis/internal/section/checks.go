@@ -8,9 +8,9 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 func failedConsistency(r *Report) Table {

@@ -8,7 +8,7 @@ import (
 	"nines/analysis/claims"
 	"nines/analysis/compare"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // ClaimTables has a table for each claim, with every condition that was tested.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/view"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 	"nines/results"
 )
 

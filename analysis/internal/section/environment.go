@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"nines/analysis/compare"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

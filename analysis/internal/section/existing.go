@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"nines/analysis/project"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // expectedYearHeading heads a column of [expectedYearCell].

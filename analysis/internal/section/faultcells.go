@@ -9,9 +9,9 @@ import (
 	"nines/analysis/internal/verdict"
 	"nines/analysis/internal/view"
 	"nines/bench"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // faultCells has a row for each cell of [faultTable].

@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -6,7 +6,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/faultgrid"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultexpr"
+	"nines/results/measure/faultexpr"
 )
 
 // A Heat is what a cell of the table of faults by systems has besides its value.

@@ -14,9 +14,9 @@ import (
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/txn"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 func capitalized(s string) string {

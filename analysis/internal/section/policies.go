@@ -10,8 +10,8 @@ import (
 	"nines/analysis/internal/speed"
 	"nines/analysis/internal/sweep"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultexpr"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // policyAxes are the names of a matrix axis over load-balancing policies.

@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis/internal/view"
 	"nines/analysis/project"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // yearly formats a downtime given in seconds. A projection is accurate to two digits at best.

@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis/internal/view"
 	"nines/analysis/project"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // projectionResult states the expected downtime of a single system. Of several, it names the fewest that each have

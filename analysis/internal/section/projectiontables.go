@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"nines/analysis/project"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // ProjectionParts returns the full tables of nines project: a part that compares all systems, a part for

@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

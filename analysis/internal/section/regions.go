@@ -8,9 +8,9 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
-	"nines/internal/measurement/shard"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 const unrankedLeaders = "Systems whose leaders were in different locations are not ranked, because that alone can explain a difference."

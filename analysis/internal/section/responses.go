@@ -10,8 +10,8 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
-	"nines/internal/base/errorcount"
-	"nines/internal/base/humanize"
+	"nines/internal/errorcount"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

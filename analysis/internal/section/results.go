@@ -8,7 +8,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

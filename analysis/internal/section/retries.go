@@ -10,9 +10,9 @@ import (
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // An aftereffect is an outage or an overload that outlasted its fault.

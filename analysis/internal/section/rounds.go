@@ -7,9 +7,9 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
+	"nines/analysis/rounds"
 	"nines/analysis/saturation"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/rounds"
+	"nines/internal/humanize"
 )
 
 func roundsOfSearch(r *Report) Table {

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"nines/analysis/internal/view"
+	"nines/analysis/rounds"
 	"nines/analysis/saturation"
-	"nines/internal/comparison/rounds"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 	"nines/results"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
+	"nines/internal/humanize"
 )
 
 const choicesTitle = "What to choose"

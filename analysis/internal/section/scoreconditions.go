@@ -9,8 +9,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/analysis/project"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
+	"nines/internal/humanize"
 )
 
 // scoreConditions states under which conditions a scorecard was measured.

@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis/internal/faultgrid"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
+	"nines/internal/humanize"
 )
 
 // faultFindings says in a few sentences which significant differences each table of faults has. A class of one system has

@@ -9,8 +9,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/comparison/rounds"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/rounds"
+	"nines/analysis/scorecard"
 )
 
 // A goal is something for which a user may choose a system.

@@ -6,8 +6,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
+	"nines/internal/humanize"
 )
 
 // This file has the tables of a scorecard's steps in which all systems get the same load.

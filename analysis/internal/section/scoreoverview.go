@@ -6,8 +6,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
+	"nines/internal/humanize"
 )
 
 // A scoreColumn is a column of a table that has a row for each system.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -10,12 +10,12 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/project"
+	"nines/analysis/rounds"
 	"nines/analysis/saturation"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/rounds"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/measurement/shard"
+	"nines/analysis/scorecard"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // A scoreKind is either the commit protocols of a scorecard, or its other systems.

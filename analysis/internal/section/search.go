@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/saturation"
 	"nines/analysis/stats"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -10,7 +10,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // summaryShards is the most rows that the terminal summary has for the shards of a system.

@@ -13,8 +13,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/view"
 	"nines/bench"
-	"nines/internal/measurement/nodestate"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/results/measure/nodestate"
 )
 
 // A speller writes one of the equivalent forms of each part of a scenario.

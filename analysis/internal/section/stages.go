@@ -7,7 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultexpr"
+	"nines/results/measure/faultexpr"
 )
 
 // stageTimeline lists the stages of a long sequence, with what happened in one of its injections. It is empty for any other fault.

@@ -7,7 +7,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A disagreement is the downtime of some systems that only the probes saw, or only the workload.

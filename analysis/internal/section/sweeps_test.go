@@ -11,12 +11,12 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/sweep"
 	"nines/bench"
+	"nines/bench/run/protocols"
+	runsetup "nines/bench/run/setup"
 	"nines/bench/scenario"
 	"nines/bench/trial"
-	"nines/internal/run/protocols"
-	runsetup "nines/internal/run/setup"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 const twoTimeouts = "matrix: {timing: [{heartbeat: 10ms, election: 100ms}, {heartbeat: 60ms, election: 600ms}]}\n"

@@ -12,9 +12,9 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // bySystem has a row for each system label, and a column for each metric that some system has.

@@ -9,8 +9,8 @@ import (
 
 	"nines/analysis/internal/tolerance"
 	"nines/analysis/internal/view"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
+	"nines/results/measure/faultexpr"
 )
 
 // toleranceTables shows how many nodes may be killed, which side of a network partition stays

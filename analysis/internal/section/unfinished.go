@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // unfinishedOperations says where planned maintenance stopped. It has one message for each system, fault and

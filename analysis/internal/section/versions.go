@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/roles"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // upgrades says which versions the nodes ran. The message is a warning if a node was never upgraded.

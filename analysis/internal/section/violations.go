@@ -11,7 +11,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/verdict"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -13,9 +13,9 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
 	"nines/bench"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // warnings formats the findings that concern the values in the tables.

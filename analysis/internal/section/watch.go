@@ -6,7 +6,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 	"nines/bench"
-	"nines/internal/base/radixsort"
+	"nines/internal/radixsort"
 )
 
 // Quantiles holds the exact latency percentiles of N operations. An operation that never succeeded

@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 )
 
 // oneTo returns 1 ms, 2 ms, … n ms, with the last never values replaced by [bench.Never].

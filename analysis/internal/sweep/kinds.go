@@ -11,8 +11,8 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
-	"nines/internal/base/quantity"
+	"nines/internal/humanize"
+	"nines/internal/quantity"
 	"nines/results"
 )
 

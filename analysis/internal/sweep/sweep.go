@@ -10,7 +10,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // An ID names a kind of sweep, and the file of its chart.

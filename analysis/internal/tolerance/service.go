@@ -6,8 +6,8 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/quorum"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/quorum"
+	"nines/results/measure/shard"
 )
 
 // servedFraction is the fraction of probes that must be good for a shard to count as served. It counts

@@ -12,8 +12,8 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/faultexpr"
-	"nines/internal/measurement/nodestate"
+	"nines/results/measure/faultexpr"
+	"nines/results/measure/nodestate"
 )
 
 // A Survival describes the service that remained under one fault.

@@ -6,8 +6,8 @@ import (
 
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func TestAgentsGate(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis/stats"
 	"nines/bench"
-	"nines/internal/base/faultexpr"
+	"nines/results/measure/faultexpr"
 )
 
 // arrivals checks that the scheduled and the actual send times are as regular or as random as the

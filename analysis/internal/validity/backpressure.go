@@ -7,7 +7,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // backpressure reports the requests that waited in the load generator for their node. They would have waited

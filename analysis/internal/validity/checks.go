@@ -13,7 +13,7 @@ import (
 	"nines/analysis/internal/speed"
 	"nines/analysis/internal/verdict"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/faultexpr"
+	"nines/results/measure/faultexpr"
 )
 
 // Validity checks of the fault injections.

@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // With many faults, their checks are not listed individually, but each injection must still have an effect.

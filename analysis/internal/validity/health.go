@@ -13,7 +13,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // checkHealth checks the time before each fault.

@@ -7,7 +7,7 @@ import (
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/record"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

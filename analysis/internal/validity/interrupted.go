@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/record"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // The text gives the length of the trial, and names some of the faults that did not run.

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // GateLagInLatency names the check that the send lag is no material part of a latency.

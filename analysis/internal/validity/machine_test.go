@@ -10,8 +10,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // used returns a 10 s trial on two cores, with a 100 ms deadline and the given resource usage.

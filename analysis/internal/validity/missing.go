@@ -12,7 +12,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // GateMissing is the check that an imported file has all requests of the measured period. Each of its impacts has the

@@ -13,7 +13,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/stats"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 const (

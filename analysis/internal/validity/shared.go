@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"nines/analysis/internal/flaws"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Names of the validity checks of the time before the first fault, and of concurrent trials.

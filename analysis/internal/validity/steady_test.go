@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/recordtest"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A system that settles after the warm-up gets a warning, and one that settles too late or never fails.

@@ -9,10 +9,10 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
-	"nines/internal/measurement/shard"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/faultexpr"
+	"nines/results/measure/shard"
 )
 
 // neverCameBack returns a check if, after the cluster was given time to recover, it answered none of the

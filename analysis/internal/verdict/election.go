@@ -7,7 +7,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/objects"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // overlapWaiver is why two holders at once are no violation in an election.

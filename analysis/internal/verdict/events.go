@@ -5,7 +5,7 @@ import (
 
 	"nines/analysis/internal/watches"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // For an imported history, the checks report the first violation: the response up to which the history

@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // firstFinding describes the violation that was complete first.

@@ -8,8 +8,8 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/faultexpr"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // Every applicable check runs on every system. A check of a property that the system does not guarantee,

@@ -6,8 +6,8 @@ import (
 
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // A lost write is always found. It is a violation if the guarantees cover what really happened.

@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // An invented value is a violation even on a system that guarantees nothing.

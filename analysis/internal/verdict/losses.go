@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/loss"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // losses returns the lost writes, the proven ones first and in the order in which they were sent. It records

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // In the workload messages, a write is a publish, and a read is a probe of delivery. Downtime, and the

@@ -9,7 +9,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // objectTrial extends one second of [recordtest.StallTrial] with a correct history of one kind of object.

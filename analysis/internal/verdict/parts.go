@@ -11,8 +11,8 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/base/spill"
 	"nines/results"
+	"nines/results/spill"
 )
 
 // The checks of a trial that does not fit in memory treat each key independently. Its operations are

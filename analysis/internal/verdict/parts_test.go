@@ -15,8 +15,8 @@ import (
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/linear"
 	"nines/bench"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // ofKey returns the indices of the answered operations of one kind on a key.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"nines/analysis/internal/recordtest"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestTransactions(t *testing.T) {

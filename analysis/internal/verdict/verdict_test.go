@@ -10,7 +10,7 @@ import (
 
 	"nines/analysis/internal/loss"
 	"nines/analysis/internal/record"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 const msec = time.Millisecond

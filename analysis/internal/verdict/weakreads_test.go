@@ -9,9 +9,9 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // staleStore returns the history of one key of a correct store. Its writes are linearizable, its reads and

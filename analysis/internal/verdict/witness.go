@@ -12,8 +12,8 @@ import (
 	"nines/analysis/linear"
 	"nines/analysis/txn"
 	"nines/bench"
-	"nines/internal/base/faultexpr"
-	"nines/internal/measurement/faultrecord"
+	"nines/results/measure/faultexpr"
+	"nines/results/measure/faultrecord"
 )
 
 // describeRole describes the role of the node that an operation was sent to, or returns "" if it is

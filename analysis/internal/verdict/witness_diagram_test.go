@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // The diagram shows the witness together with nearby operations.

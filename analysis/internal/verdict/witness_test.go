@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"nines/analysis/internal/recordtest"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // The explanation of a stale read names the deposed leader and the latest of many active faults.

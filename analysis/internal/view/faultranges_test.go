@@ -8,7 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/stats"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // generatedColumn has outages that vary by far more than their measurement error, which would otherwise hide chance.

@@ -7,9 +7,9 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/internal/base/faultexpr"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/faultexpr"
+	"nines/results/measure/shard"
 )
 
 // A FaultTable has a row for each fault and a column for each system.

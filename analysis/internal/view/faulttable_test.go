@@ -11,9 +11,9 @@ import (
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/recordtest"
-	"nines/internal/measurement/shard"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // lateWrites is a trial with an injection of 10 s for each given time without good writes. Reads are never affected.

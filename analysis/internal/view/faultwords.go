@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/internal/base/faultexpr"
+	"nines/results/measure/faultexpr"
 )
 
 // This file names a fault in plain words: one-way(rest -> leader) is "Leader receives nothing".

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

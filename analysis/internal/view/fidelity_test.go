@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 )
 
 func TestLossRowNamesWhatIsLost(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/number"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // PlacementOf returns the placement of a trial, or the zero value if it has none.

@@ -11,7 +11,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 func analyzeParts(t *testing.T, parts []record.Input) (trial Trial) {

@@ -7,8 +7,8 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/stats"
-	"nines/internal/base/faultexpr"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // A Winner is a system that is significantly better in a metric than every system that it competes

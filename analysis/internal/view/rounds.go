@@ -5,8 +5,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/internal/comparison/rounds"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/rounds"
+	"nines/analysis/scorecard"
 	"nines/results"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/internal/base/faultexpr"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // A Run is the results of a set of trials.

@@ -10,8 +10,8 @@ import (
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/saturation"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/measurement/shard"
+	"nines/analysis/scorecard"
+	"nines/results/measure/shard"
 )
 
 // A Score is a system's row of a scorecard.

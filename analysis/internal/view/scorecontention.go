@@ -6,7 +6,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/validity"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 )
 
 // ScoreContention is a system's results when its requests conflict. A consensus protocol has the times, and a commit

@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"nines/analysis/internal/metric"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 )
 
 // A ScoreCost divides the messages or the fsyncs of a system into those that it has anyway, and those that requests add.

@@ -6,7 +6,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 )
 
 // ScoreFaults is a scorecard's table of faults for one class of systems. Classes differ in their faults and deadlines.

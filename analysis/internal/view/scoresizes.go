@@ -5,7 +5,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/internal/comparison/scorecard"
+	"nines/analysis/scorecard"
 )
 
 // A ScoreSize is a system on some number of nodes, whose CPU time is modeled.

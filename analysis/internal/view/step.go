@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/internal/base/faultexpr"
+	"nines/results/measure/faultexpr"
 )
 
 // A Step is one step of the fault schedule. It is injected once per trial, or repeatedly if it has the

@@ -9,7 +9,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/recordtest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // The bounds of an aggregate include the value that it would have if no sample were unknown.

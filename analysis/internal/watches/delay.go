@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/radixsort"
+	"nines/internal/radixsort"
 )
 
 // Delays returns, for each watcher and each acknowledged write of the load that was due in [0, end), the time from then

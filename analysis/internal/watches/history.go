@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/radixsort"
+	"nines/internal/radixsort"
 )
 
 // A History has the writes to the watched keys, and what each watcher received.

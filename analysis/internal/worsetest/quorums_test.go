@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis/project"
-	"nines/internal/base/quorum"
+	"nines/results/measure/quorum"
 )
 
 // anyRecords returns failovers, outages until healing and faults without an outage, some of unknown duration.

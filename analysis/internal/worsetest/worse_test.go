@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // A tally counts the thresholds that passed before a change, and those that were refused before and after it.

@@ -7,7 +7,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/internal/roles"
 	"nines/analysis/internal/speed"
-	"nines/internal/base/faultexpr"
+	"nines/results/measure/faultexpr"
 )
 
 // fillHeatMap counts the requests by scheduled send time and response time, in up to 200 columns.

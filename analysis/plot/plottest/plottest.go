@@ -20,9 +20,9 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/bench"
-	"nines/internal/base/radixsort"
-	"nines/internal/measurement/faultrecord"
+	"nines/internal/radixsort"
 	"nines/results"
+	"nines/results/measure/faultrecord"
 )
 
 // Service describes a simulated system under test.

@@ -12,7 +12,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/analysis/project"
-	"nines/internal/base/suggest"
+	"nines/internal/suggest"
 )
 
 // rate parses a frequency, or a mapping of low, mid and high frequencies. The rate is per node if it is

@@ -24,7 +24,7 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/analysis/project"
-	"nines/internal/base/tree"
+	"nines/internal/tree"
 )
 
 //go:embed builtin.yaml

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/project"
 	"nines/chaos"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func parse(t *testing.T, text string) project.Table {

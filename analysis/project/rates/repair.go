@@ -9,8 +9,8 @@ import (
 	yaml "go.yaml.in/yaml/v4"
 
 	"nines/analysis/project"
-	"nines/internal/base/suggest"
-	"nines/internal/base/tree"
+	"nines/internal/suggest"
+	"nines/internal/tree"
 )
 
 var repairNames = []string{"constant", "exponential", "lognormal", "empirical"}

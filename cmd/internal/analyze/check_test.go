@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // namedChecks are the values of --check that ask for a verdict.

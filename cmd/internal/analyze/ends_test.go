@@ -15,7 +15,7 @@ import (
 	"nines/analysis/threshold"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A logFormat writes rows as a tool does.

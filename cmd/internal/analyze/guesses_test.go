@@ -11,7 +11,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // logOf returns 20 s of a log that has the operations in turn, of which some fail from 10 to 14 s. role is that of

@@ -13,7 +13,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func jepsenFile(name string) Request {

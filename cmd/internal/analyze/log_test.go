@@ -15,8 +15,8 @@ import (
 	"nines/analysis/threshold"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func recording(name string) Request {

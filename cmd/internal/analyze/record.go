@@ -9,11 +9,11 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/report"
+	"nines/bench/run/setup"
 	"nines/bench/trial"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/redact"
-	"nines/internal/run/setup"
+	"nines/internal/redact"
 	"nines/results"
 )
 

@@ -10,7 +10,7 @@ import (
 	"nines/bench"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/text"
+	"nines/internal/text"
 	"nines/results"
 	"nines/results/history"
 )

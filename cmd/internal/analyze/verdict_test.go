@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // wantVerdict checks a history's verdict, and compares the reason for a violation with the golden file.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestWindow(t *testing.T) {

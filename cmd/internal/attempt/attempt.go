@@ -11,7 +11,7 @@ import (
 
 	"nines/analysis"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A State says how much an attempt has measured.

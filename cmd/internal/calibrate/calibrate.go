@@ -15,13 +15,13 @@ import (
 	"nines/analysis"
 	"nines/analysis/calibration"
 	"nines/analysis/report"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
-	"nines/internal/base/humanize"
-	"nines/internal/run/assembly"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

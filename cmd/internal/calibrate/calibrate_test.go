@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"nines/analysis/calibration"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // littlePlan returns the shortest plan that includes every experiment.

@@ -13,10 +13,10 @@ import (
 	"nines/analysis/calibration"
 	"nines/analysis/stored"
 	"nines/bench"
+	"nines/bench/run/assembly"
+	"nines/bench/run/usage"
 	"nines/cmd/internal/console"
-	"nines/internal/base/humanize"
-	"nines/internal/run/assembly"
-	"nines/internal/run/usage"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

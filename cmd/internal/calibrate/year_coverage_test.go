@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"nines/analysis/stats"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // For every synthetic system, the projected range contains the true downtime in at least 93% of the

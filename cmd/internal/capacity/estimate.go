@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"nines/bench/run/assembly"
+	"nines/bench/run/setup"
 	"nines/bench/scenario"
-	"nines/internal/base/humanize"
-	"nines/internal/run/assembly"
-	"nines/internal/run/setup"
+	"nines/internal/humanize"
 )
 
 // Sizes in bytes, rounded down from measurements of etcdraft.

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
-	"nines/cmd/internal/clitest"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 func laptop() Machine {

@@ -13,8 +13,8 @@ import (
 	"runtime/debug"
 	"time"
 
-	"nines/internal/base/humanize"
-	"nines/internal/base/sleep"
+	"nines/internal/humanize"
+	"nines/internal/sleep"
 )
 
 // Override is the environment variable that turns the limits off if it is "off".

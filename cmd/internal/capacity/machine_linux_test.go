@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestCgroupLimit(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/check/syscheck"
 	"nines/cmd/internal/console"
@@ -14,7 +15,6 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/run/assembly"
 )
 
 // runSteps runs the steps of nines check on the cluster of the scenario's first trial. They run in the

@@ -9,7 +9,7 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/overrides"
-	"nines/internal/base/redact"
+	"nines/internal/redact"
 )
 
 // Command is nines check, with its flags.

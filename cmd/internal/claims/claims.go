@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis/claims"
 	"nines/analysis/threshold"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/claimsfile"
 	"nines/cmd/internal/console"
@@ -16,10 +17,9 @@ import (
 	"nines/cmd/internal/kubetarget"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/humanize"
-	"nines/internal/base/redact"
-	"nines/internal/base/text"
-	"nines/internal/run/assembly"
+	"nines/internal/humanize"
+	"nines/internal/redact"
+	"nines/internal/text"
 )
 
 type claimsRun struct {

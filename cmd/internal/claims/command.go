@@ -4,10 +4,10 @@ package claims
 import (
 	"context"
 
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/run/assembly"
 )
 
 // Command is nines claims, with its flags.

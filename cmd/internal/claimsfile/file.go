@@ -18,8 +18,8 @@ import (
 	"nines/analysis/threshold"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/suggest"
-	"nines/internal/base/tree"
+	"nines/internal/suggest"
+	"nines/internal/tree"
 )
 
 //go:embed builtin.yaml

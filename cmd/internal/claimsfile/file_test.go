@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
+	"nines/bench/run/assembly"
+	"nines/testbed/support/golden"
 )
 
 // The built-in claims are complete.

@@ -15,11 +15,11 @@ import (
 	"slices"
 	"time"
 
+	"nines/adapters/existing/footprint"
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/humanize"
-	"nines/internal/existing/footprint"
+	"nines/internal/humanize"
 )
 
 // Request holds the arguments of nines cleanup.

@@ -9,10 +9,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"nines/adapters/existing/footprint"
 	"nines/adapters/host"
 	"nines/adapters/server"
-	"nines/internal/existing/footprint"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A fakeStore has the data of watches by their IDs. The watch RUNNING keeps writing.

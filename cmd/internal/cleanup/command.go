@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"time"
 
-	"nines/adapters"
+	"nines/adapters/existing/footprint"
 	"nines/adapters/server"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/watch"
-	"nines/internal/existing/footprint"
 )
 
 // Command is nines cleanup, with its flags.
@@ -57,9 +57,9 @@ func (c *Command) Run(ctx context.Context, t console.Terminal) error {
 	}
 	settings := sys.Effective(map[string]string{"endpoints": c.Endpoints})
 	if c.AcceptUnknownRole {
-		settings[adapters.AcceptUnknownRole] = "true"
+		settings[registry.AcceptUnknownRole] = "true"
 	}
-	client, err := contact.OpenWhole(ctx, &sys, adapters.Existing{Settings: settings, Getenv: get})
+	client, err := contact.OpenWhole(ctx, &sys, registry.Existing{Settings: settings, Getenv: get})
 	if err != nil {
 		return exit.BadInput(err)
 	}

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"strings"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/overrides"
 	"nines/cmd/internal/runner"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"nines/internal/base/quantity"
-	"nines/internal/base/suggest"
+	"nines/internal/quantity"
+	"nines/internal/suggest"
 )
 
 // WithValueTypes lets flags take lists, and the units of scenario files. Every flag of type float64 is a rate.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/exit"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Examples formats command lines for a help text. TestExamples runs them.

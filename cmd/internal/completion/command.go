@@ -10,13 +10,13 @@ import (
 	kongcompletion "github.com/jotaen/kong-completion"
 	"github.com/posener/complete"
 
-	"nines/adapters"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/bench/scenario"
 	"nines/cmd/internal/cmdline"
 	initcmd "nines/cmd/internal/init"
 	"nines/cmd/internal/list/listing"
 	"nines/cmd/internal/watch"
-	"nines/internal/run/assembly"
 )
 
 // Command is nines completion, with its flags.
@@ -52,7 +52,7 @@ func Complete(parser *kong.Kong, outside assembly.Outside) error {
 			scenarios = append(scenarios, s.Family)
 		}
 	}
-	for _, s := range slices.Concat(outside.Rows(), adapters.Systems(), adapters.Servers()) {
+	for _, s := range slices.Concat(outside.Rows(), registry.Systems(), registry.Servers()) {
 		systems = append(systems, s.Name)
 	}
 	for _, h := range assembly.Hosts() {

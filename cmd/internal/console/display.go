@@ -12,7 +12,7 @@ import (
 
 	"nines/bench/watch"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A Display shows the progress of a run. On a terminal it draws a bar for each running trial, below a

@@ -12,12 +12,12 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/bench/run/protocols"
+	"nines/bench/run/setup"
 	"nines/bench/scenario"
 	"nines/bench/trial"
-	"nines/internal/run/protocols"
-	"nines/internal/run/setup"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // wantValues checks that a line shows the values that were computed for it.

@@ -3,7 +3,7 @@ package console
 import (
 	"io"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Escaped returns the terminal with the control characters of all output escaped, because any message may

@@ -13,8 +13,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/report"
 	"nines/bench"
+	"nines/bench/run/setup"
 	"nines/bench/watch"
-	"nines/internal/run/setup"
 	"nines/results"
 )
 

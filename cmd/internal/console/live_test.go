@@ -10,8 +10,8 @@ import (
 	"nines/bench/watch"
 	"nines/chaos"
 	"nines/cmd/internal/prober"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // The page shows the user's marks, and shows a service without a leader as up.

@@ -10,7 +10,7 @@ import (
 	"nines/analysis"
 	"nines/bench/watch"
 	"nines/cmd/internal/prober"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // UpdateWatch shows the current view of a watch and its ongoing outages.

@@ -8,7 +8,7 @@ import (
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Overall is the progress of a command that has several stages, such as runs. On a terminal it is a bar below those of

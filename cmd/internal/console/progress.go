@@ -12,11 +12,11 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
+	"nines/bench/run/setup"
 	"nines/bench/trial"
 	"nines/bench/watch"
 	"nines/chaos"
-	"nines/internal/base/humanize"
-	"nines/internal/run/setup"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"nines/adapters/existing/refusal"
 	"nines/bench"
-	"nines/internal/existing/refusal"
 )
 
 func mysqlTarget(nodes ...node) *Target {

@@ -12,12 +12,12 @@ import (
 	"sync"
 	"time"
 
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/messaging"
+	"nines/adapters/existing/reconnect"
+	"nines/adapters/existing/refusal"
 	"nines/bench"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/reconnect"
-	"nines/internal/existing/refusal"
-	"nines/internal/load/messaging"
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 // RetryTime is how long a target that returns transient errors is tried again.

@@ -12,9 +12,9 @@ import (
 
 	"go.uber.org/goleak"
 
+	"nines/adapters/existing/refusal"
 	"nines/bench"
-	"nines/internal/existing/refusal"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"strings"
 
-	"nines/adapters"
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/internal/base/sleep"
+	"nines/bench/run/registry"
+	"nines/internal/humanize"
+	"nines/internal/sleep"
 	"nines/results"
 )
 
@@ -23,14 +23,14 @@ import (
 type Client struct {
 	Server server.Server
 	Site   *endpoints.Site
-	System *adapters.System
-	Access adapters.Existing // its setting endpoints is the text of Site
+	System *registry.System
+	Access registry.Existing // its setting endpoints is the text of Site
 
 	discovered bool // the cluster itself has named the nodes
 }
 
 // Open returns a client for the setting endpoints, which also decides on TLS.
-func Open(sys *adapters.System, access adapters.Existing) (*Client, error) {
+func Open(sys *registry.System, access registry.Existing) (*Client, error) {
 	site, err := endpoints.Parse(access.Settings["endpoints"])
 	if err != nil {
 		return nil, err
@@ -44,7 +44,7 @@ func Open(sys *adapters.System, access adapters.Existing) (*Client, error) {
 }
 
 // OpenWhole is [Open] followed by [Client.Discover].
-func OpenWhole(ctx context.Context, sys *adapters.System, access adapters.Existing) (*Client, error) {
+func OpenWhole(ctx context.Context, sys *registry.System, access registry.Existing) (*Client, error) {
 	given, err := Open(sys, access)
 	if err != nil {
 		return nil, err

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"nines/adapters/host"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // oneMore is a client whose cluster has one node more than its seeds.

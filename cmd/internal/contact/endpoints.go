@@ -6,9 +6,9 @@ import (
 	"net"
 	"net/url"
 
+	"nines/adapters/existing/refusal"
 	"nines/adapters/host/endpoints"
 	"nines/adapters/server"
-	"nines/internal/existing/refusal"
 )
 
 // Endpoints returns how the client of a system reaches each node of a site. get looks up the credentials,

@@ -7,8 +7,8 @@ import (
 	"os"
 	"strings"
 
-	"nines/internal/base/redact"
-	"nines/internal/base/text"
+	"nines/internal/redact"
+	"nines/internal/text"
 )
 
 // FileVar is the environment variable that passes the path of the credentials file to trial processes.

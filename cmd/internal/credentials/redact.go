@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"nines/bench"
+	"nines/bench/run/setup"
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/redact"
-	"nines/internal/run/setup"
+	"nines/internal/redact"
 	"nines/results"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/bench"
-	"nines/internal/base/redact"
+	"nines/internal/redact"
 	"nines/results"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/console"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -18,8 +18,8 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/adapters"
-	"nines/internal/test/golden"
+	"nines/bench/run/registry"
+	"nines/testbed/support/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -74,7 +74,7 @@ func TestServer(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			isolate(t, c.scripts)
-			s, err := adapters.Lookup(c.system)
+			s, err := registry.Lookup(c.system)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -86,7 +86,7 @@ func TestServer(t *testing.T) {
 // The detail depends on whether this machine has PostgreSQL.
 func TestServerThatIsIncomplete(t *testing.T) {
 	isolate(t, map[string]string{"patroni": "echo patroni 4.0.4"})
-	s, err := adapters.Lookup("patroni")
+	s, err := registry.Lookup("patroni")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +95,7 @@ func TestServerThatIsIncomplete(t *testing.T) {
 
 func TestServerThatHangs(t *testing.T) {
 	isolate(t, map[string]string{"etcd": "exec /bin/sleep 60"})
-	s, err := adapters.Lookup("etcd")
+	s, err := registry.Lookup("etcd")
 	if err != nil {
 		t.Fatal(err)
 	}

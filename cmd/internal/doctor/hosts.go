@@ -9,9 +9,9 @@ import (
 	"os/exec"
 	"strings"
 
+	"nines/adapters/host/kube"
 	"nines/adapters/host/sandbox"
-	"nines/internal/base/redact"
-	"nines/internal/kube"
+	"nines/internal/redact"
 )
 
 // namespaces creates and removes a small sandbox, as a run does.

@@ -11,7 +11,7 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // deadline is the default latency SLO of a scenario, against which timers and disks are judged.

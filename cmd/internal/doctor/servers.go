@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
-	"nines/adapters"
 	"nines/adapters/server/route"
-	"nines/internal/base/command"
-	"nines/internal/base/humanize"
+	"nines/bench/run/registry"
+	"nines/internal/command"
+	"nines/internal/humanize"
 )
 
 // versionTimeout limits how long a server may take to print its version. That of RabbitMQ starts two
@@ -26,7 +26,7 @@ const usualNodes = 3
 func servers(ctx context.Context) []Check {
 	ctx, cancel := context.WithTimeout(ctx, versionTimeout)
 	defer cancel()
-	all := adapters.Servers()
+	all := registry.Servers()
 	checks := make([]Check, len(all))
 	var wg sync.WaitGroup
 	for i := range all {
@@ -37,7 +37,7 @@ func servers(ctx context.Context) []Check {
 }
 
 // server reports the binary that a run with default settings would use.
-func server(ctx context.Context, s *adapters.System) Check {
+func server(ctx context.Context, s *registry.System) Check {
 	p := s.Program
 	c := Check{Name: s.Name, Status: Missing, Fix: s.Install()}
 	path, err := p.Find("", "")

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters"
+	"nines/bench/run/registry"
 )
 
 // Each server is asked only for its version. The start script of RabbitMQ has no such flag, and would boot.
@@ -17,13 +17,13 @@ func TestNoServerIsStarted(t *testing.T) {
 	calls := filepath.Join(t.TempDir(), "calls")
 	script := `echo "${0##*/} $*" >>` + calls + `; : >"$HOME/.cookie"; : >crash.dump; echo 4.2.5`
 	scripts := map[string]string{"rabbitmqctl": script, "mariadb-install-db": script, "mkdir": script, "true": script}
-	for _, s := range adapters.Servers() {
+	for _, s := range registry.Servers() {
 		scripts[s.Program.Name] = script
 	}
 	isolate(t, scripts)
 	t.Chdir(os.Getenv("HOME"))
 	t.Setenv("TMPDIR", os.Getenv("HOME"))
-	for _, s := range adapters.Servers() {
+	for _, s := range registry.Servers() {
 		if c := server(t.Context(), &s); s.FileText() != nil {
 			wantStatus(t, c, OK, "v4.2.5", "")
 		}

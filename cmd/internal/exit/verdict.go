@@ -6,7 +6,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/saturation"
 	"nines/analysis/threshold"
-	"nines/internal/explore"
+	"nines/bench/explore"
 	"nines/results"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"nines/internal/explore"
+	"nines/bench/explore"
 )
 
 func TestShrinkingIsInProportionToFor(t *testing.T) {

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"nines/bench/explore"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
@@ -18,10 +20,8 @@ import (
 	"nines/cmd/internal/run"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/quantity"
-	"nines/internal/base/redact"
-	"nines/internal/explore"
-	"nines/internal/run/assembly"
+	"nines/internal/quantity"
+	"nines/internal/redact"
 )
 
 // Command is nines explore, with its flags.

@@ -1,4 +1,4 @@
-// Package explore implements nines explore. It runs the searches of internal/explore in child processes,
+// Package explore implements nines explore. It runs the searches of bench/explore in child processes,
 // keeps their state in a directory, and reports their findings.
 package explore
 
@@ -13,6 +13,8 @@ import (
 	"slices"
 	"time"
 
+	"nines/bench/explore"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/credentials"
@@ -20,10 +22,8 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/humanize"
-	"nines/internal/base/redact"
-	"nines/internal/explore"
-	"nines/internal/run/assembly"
+	"nines/internal/humanize"
+	"nines/internal/redact"
 	"nines/results"
 )
 

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"time"
 
+	"nines/bench/explore"
 	"nines/cmd/internal/attempt"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/sliceset"
-	"nines/internal/base/humanize"
-	"nines/internal/explore"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

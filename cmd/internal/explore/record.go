@@ -9,10 +9,10 @@ import (
 	"path/filepath"
 	"time"
 
+	"nines/bench/explore"
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/explore"
 	"nines/results"
 )
 

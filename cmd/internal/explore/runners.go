@@ -10,14 +10,14 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/bench/explore"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/explore"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -9,14 +9,14 @@ import (
 	"strconv"
 	"strings"
 
+	"nines/bench/explore"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/sliceset"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/explore"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

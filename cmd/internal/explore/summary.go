@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/humanize"
-	"nines/internal/explore"
+	"nines/bench/explore"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

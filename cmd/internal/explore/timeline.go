@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
-	"nines/internal/explore"
+	"nines/bench/explore"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // printFaults lists the steps of a plan. A long sequence is a timeline of what its trial recorded.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/explore"
-	"nines/internal/run/protocols"
+	"nines/bench/explore"
+	"nines/bench/run/protocols"
 )
 
 func TestLongSequenceIsPrintedAsATimeline(t *testing.T) {

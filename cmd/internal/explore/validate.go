@@ -3,10 +3,10 @@ package explore
 import (
 	"context"
 
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/redact"
-	"nines/internal/run/assembly"
+	"nines/internal/redact"
 )
 
 // Validate does the dry run of a new search, and returns a trial without faults for each system.

@@ -12,8 +12,8 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/humanize"
-	"nines/internal/base/text"
+	"nines/internal/humanize"
+	"nines/internal/text"
 	"nines/results"
 	"nines/results/history"
 )

@@ -13,9 +13,9 @@ import (
 	"strings"
 
 	"nines/analysis/plot"
+	"nines/analysis/scorecard"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/scorecard"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

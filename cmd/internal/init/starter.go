@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"nines/adapters"
-	"nines/internal/base/suggest"
+	"nines/bench/run/registry"
+	"nines/internal/suggest"
 )
 
 //go:embed template.yaml
@@ -36,7 +36,7 @@ func files() map[string][]byte {
 	for _, e := range entries {
 		all[strings.TrimSuffix(e.Name(), ".yaml")], _ = examples.ReadFile("examples/" + e.Name())
 	}
-	for _, s := range adapters.Servers() {
+	for _, s := range registry.Servers() {
 		if text := s.FileText(); text != nil {
 			all[s.Name] = text
 		}

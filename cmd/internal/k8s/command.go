@@ -7,14 +7,14 @@ import (
 	"slices"
 	"strings"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/overrides"
 	"nines/cmd/internal/run"
-	"nines/internal/base/redact"
-	"nines/internal/run/assembly"
+	"nines/internal/redact"
 )
 
 // Command is nines k8s, with its subcommands.

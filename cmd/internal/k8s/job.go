@@ -12,6 +12,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
@@ -21,8 +22,7 @@ import (
 	"nines/cmd/internal/run"
 	"nines/cmd/internal/scorecard"
 	"nines/cmd/internal/watch"
-	"nines/internal/base/redact"
-	"nines/internal/run/assembly"
+	"nines/internal/redact"
 	"nines/results"
 )
 

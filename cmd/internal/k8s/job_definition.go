@@ -11,8 +11,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"nines/internal/base/redact"
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
+	"nines/internal/redact"
 )
 
 // This file runs nines as a Kubernetes Job. [Job.Manifests] prints the objects on the user's

@@ -16,10 +16,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"nines/adapters/host/kube"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/humanize"
-	"nines/internal/base/sleep"
-	"nines/internal/kube"
+	"nines/internal/humanize"
+	"nines/internal/sleep"
 	"nines/results"
 )
 

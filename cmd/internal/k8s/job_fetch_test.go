@@ -21,10 +21,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"nines/adapters/host/kube"
 	"nines/cmd/internal/exit"
-	"nines/internal/kube"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // A fakePod is a pod of the fake Job. Its results are one file with its name.

@@ -11,8 +11,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"nines/internal/base/redact"
-	"nines/internal/base/text"
+	"nines/internal/redact"
+	"nines/internal/text"
 )
 
 // A file is a local file that the pod gets from the ConfigMap. It is mounted at the path by which the

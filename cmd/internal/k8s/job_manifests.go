@@ -11,7 +11,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
 )
 
 type object = map[string]any

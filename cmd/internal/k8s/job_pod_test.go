@@ -14,7 +14,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestSecretKeys(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"time"
 
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 	"nines/results"
 )
 

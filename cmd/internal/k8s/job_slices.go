@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/explore"
 	"nines/cmd/internal/scorecard"
-	"nines/internal/base/redact"
-	"nines/internal/run/assembly"
+	"nines/internal/redact"
 )
 
 // notInSlices has the flags that cannot work in a pod that does a slice, with the reason.

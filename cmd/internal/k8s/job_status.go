@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"nines/adapters/host/kube"
 	"nines/cmd/internal/exit"
-	"nines/internal/kube"
 	"nines/results"
 )
 

@@ -3,7 +3,7 @@ package k8s
 import (
 	"fmt"
 
-	"nines/internal/run/assembly"
+	"nines/bench/run/assembly"
 )
 
 // addTrialsToJob gives a Job the permissions that the trials of a run need. It rejects trials that cannot

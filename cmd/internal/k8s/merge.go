@@ -8,14 +8,14 @@ import (
 	"os"
 	"path/filepath"
 
+	"nines/adapters/host/kube"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/merge"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/quantity"
-	"nines/internal/kube"
-	"nines/internal/run/assembly"
+	"nines/internal/quantity"
 )
 
 type mergeCmd struct {

@@ -13,7 +13,7 @@ import (
 
 	authv1 "k8s.io/client-go/pkg/apis/clientauthentication/v1"
 
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
 )
 
 // A broker serves the user's credentials on a Unix socket in a private directory.

@@ -17,7 +17,7 @@ import (
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
 	"nines/results"
 )
 

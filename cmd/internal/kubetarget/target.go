@@ -21,7 +21,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"nines/internal/kube"
+	"nines/adapters/host/kube"
 	"nines/results"
 )
 

@@ -19,8 +19,8 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/internal/kube"
-	"nines/internal/test/golden"
+	"nines/adapters/host/kube"
+	"nines/testbed/support/golden"
 )
 
 func TestMain(m *testing.M) {

@@ -7,14 +7,14 @@ import (
 	"fmt"
 	"io"
 
-	"nines/adapters"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/list/listing"
 	"nines/cmd/internal/reference"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/run/assembly"
 )
 
 // Command is nines list, with its flags.
@@ -57,7 +57,7 @@ func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.
 
 // rowsOf returns the outside systems. Only a running node shows which faults it supports, so it probes those whose
 // faults will be printed.
-func (c *Command) rowsOf(ctx context.Context, outside assembly.Outside, warnings io.Writer) ([]adapters.System, error) {
+func (c *Command) rowsOf(ctx context.Context, outside assembly.Outside, warnings io.Writer) ([]registry.System, error) {
 	rows := outside.Rows()
 	for i := range rows {
 		showsFaults := c.What == "systems" && c.Name == rows[i].Name || c.What == "faults" && c.Name != ""

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
@@ -13,7 +14,6 @@ import (
 	"nines/cmd/internal/scorecard"
 	"nines/cmd/internal/sliceset"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/run/assembly"
 )
 
 // Command is nines merge, with its flags.

@@ -12,13 +12,13 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/stored"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/attempt"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/sliceset"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

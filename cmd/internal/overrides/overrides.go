@@ -12,13 +12,13 @@ import (
 	"strings"
 	"time"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/redact"
-	"nines/internal/base/text"
-	"nines/internal/run/assembly"
+	"nines/internal/redact"
+	"nines/internal/text"
 )
 
 // A Change is a scenario override that comes from a flag.

@@ -5,10 +5,10 @@ import (
 	"maps"
 	"slices"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/humanize"
-	"nines/internal/run/assembly"
+	"nines/internal/humanize"
 )
 
 // DroppedSettings returns a warning for each system that --systems has selected without the settings that the scenario

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // minSilence is how long a stream without errors must be silent before that is announced.

@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"nines/adapters/existing/reconnect"
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
-	"nines/internal/measurement/outage"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/results/measure/outage"
 )
 
 func (s *service) otherLoad(dispatcher *scenario) []bench.Open {

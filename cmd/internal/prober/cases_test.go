@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"nines/analysis/threshold"
-	"nines/internal/measurement/outage"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/results/measure/outage"
+	"nines/testbed/support/golden"
 )
 
 func url(s *service) *service {

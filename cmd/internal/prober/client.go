@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"nines/adapters/existing/reconnect"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
 )
 
 // A dialer opens sessions that pass each result to the tracker at once. The engine delivers

@@ -10,11 +10,11 @@ import (
 	"testing"
 	"time"
 
+	"nines/adapters/existing/reconnect"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
-	"nines/internal/measurement/outage"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/results/measure/outage"
+	"nines/testbed/support/golden"
 )
 
 // A gateway is a scenario with one node, to which clients keep one connection.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/measurement/outage"
 	"nines/results"
+	"nines/results/measure/outage"
 )
 
 // How often the control (the reference endpoint of --control) is probed, and the timeout of one such

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/outage"
-	"nines/internal/measurement/unfinished"
 	"nines/results"
+	"nines/results/measure/outage"
+	"nines/results/measure/unfinished"
 )
 
 // A degraded period starts with a probe that fails or misses the deadline outside any outage, and lasts

@@ -1,6 +1,6 @@
 package prober
 
-import "nines/internal/existing/refusal"
+import "nines/adapters/existing/refusal"
 
 // warnOfDenial calls Config.OnDenial if that is due.
 func (p *Prober) warnOfDenial() {

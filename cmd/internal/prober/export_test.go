@@ -14,8 +14,8 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/threshold"
+	"nines/bench/run/setup"
 	"nines/bench/trial"
-	"nines/internal/run/setup"
 	"nines/results"
 	"nines/results/history"
 )

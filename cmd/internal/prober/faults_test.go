@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/outage"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/results/measure/outage"
 )
 
 // wantTruth checks that there is exactly one outage for each injected fault, and that its start and its

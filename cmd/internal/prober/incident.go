@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -4,9 +4,9 @@ import (
 	"math"
 	"time"
 
+	"nines/adapters/existing/reconnect"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // load returns the engine's configuration: one stream of probes per sender, evenly staggered.

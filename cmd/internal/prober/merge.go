@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"nines/internal/measurement/outage"
 	"nines/results"
+	"nines/results/measure/outage"
 )
 
 // merge combines outages that overlap, so that one failover is one outage even if reads, writes and new

@@ -9,8 +9,8 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/measurement/outage"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/results/measure/outage"
 )
 
 // oneOutage returns a fast service with one outage of any kind, start and length.

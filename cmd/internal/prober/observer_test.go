@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/outage"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/results/measure/outage"
+	"nines/testbed/support/golden"
 )
 
 // TestObserver sends probes as a trial does: from a warm-up until a fixed time, with a pause before the end.

@@ -10,9 +10,9 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/internal/measurement/outage"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/outage"
 )
 
 // The values of [Outage].What for a service that is probed with reads and writes.

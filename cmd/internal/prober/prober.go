@@ -17,11 +17,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"nines/adapters/existing/reconnect"
 	"nines/bench"
-	"nines/internal/base/sleep"
-	"nines/internal/existing/reconnect"
-	"nines/internal/measurement/outage"
+	"nines/internal/sleep"
 	"nines/results"
+	"nines/results/measure/outage"
 )
 
 // DefaultMinOutage is the usual value of Config.MinOutage.

@@ -15,10 +15,10 @@ import (
 
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/measurement/outage"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/results/measure/outage"
+	"nines/testbed/support/golden"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

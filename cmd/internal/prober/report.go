@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/measurement/outage"
 	"nines/results"
+	"nines/results/measure/outage"
 )
 
 // A report holds the suspensions, outages and notices that have not been announced yet.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/outage"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/outage"
+	"nines/results/measure/shard"
 )
 
 // A shardState is what the tracker knows about one shard. A service that is not sharded is one shard without a name.

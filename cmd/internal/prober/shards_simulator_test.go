@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/outage"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/outage"
+	"nines/results/measure/shard"
 	"nines/workloads"
 )
 

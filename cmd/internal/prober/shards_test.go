@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/outage"
-	"nines/internal/measurement/shard"
-	"nines/internal/test/golden"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/results/measure/outage"
+	"nines/results/measure/shard"
+	"nines/testbed/support/golden"
 )
 
 // Each shard's outage is reported once, live and in the report, and nothing else is.

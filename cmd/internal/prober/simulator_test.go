@@ -13,12 +13,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"nines/adapters/existing/reconnect"
 	"nines/analysis"
 	"nines/bench"
-	"nines/internal/existing/reconnect"
-	"nines/internal/measurement/outage"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/outage"
+	"nines/results/measure/shard"
 )
 
 // A shape is what a simulated service does with the requests that arrive during an incident.

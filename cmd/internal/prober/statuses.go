@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/outage"
+	"nines/results/measure/outage"
 )
 
 // statuses finds the outages of single nodes in their status requests, for a cluster whose probes are routed.

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"nines/internal/base/humanize"
-	"nines/internal/measurement/outage"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/outage"
 )
 
 const (

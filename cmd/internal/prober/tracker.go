@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/errorcount"
-	"nines/internal/measurement/outage"
-	"nines/internal/measurement/unfinished"
+	"nines/internal/errorcount"
 	"nines/results"
+	"nines/results/measure/outage"
+	"nines/results/measure/unfinished"
 )
 
 // A tracker feeds the probes to one meter for the cluster, one per node, and for each shard one for all its probes

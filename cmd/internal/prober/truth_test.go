@@ -13,8 +13,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/bench"
-	"nines/internal/measurement/outage"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/results/measure/outage"
 )
 
 // TestSimulatedServices asserts rates that chance can miss, so it ignores [testenv.FirstSeed].

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/base/humanize"
-	"nines/internal/test/golden"
+	"nines/internal/humanize"
+	"nines/testbed/support/golden"
 )
 
 // A transcript holds the live lines, including beginnings and notices.

@@ -21,9 +21,9 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/figure"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/quorum"
-	"nines/internal/base/text"
+	"nines/internal/text"
 	"nines/results"
+	"nines/results/measure/quorum"
 )
 
 // Request holds the arguments of nines project, whose help describes them.

@@ -7,7 +7,7 @@ import (
 
 	"nines/analysis/project"
 	"nines/bench"
-	"nines/internal/base/faultexpr"
+	"nines/results/measure/faultexpr"
 )
 
 // unusedFlags warns of the flags that apply to none of the inputs.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/list/listing"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // Pages returns every page by its file name.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestMissingDescriptionIsAnError(t *testing.T) {

@@ -8,10 +8,10 @@ import (
 	"nines/analysis/claims"
 	"nines/analysis/episodes"
 	"nines/analysis/saturation"
+	"nines/analysis/scorecard"
 	"nines/bench"
 	"nines/cmd/internal/explore"
 	"nines/cmd/internal/watch"
-	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
 

@@ -3,9 +3,9 @@ package reference
 import (
 	"strings"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/list/listing"
-	"nines/internal/run/assembly"
 )
 
 func scenarioPage() (string, error) {

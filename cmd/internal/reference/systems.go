@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"nines/adapters"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/chaos"
 	"nines/cmd/internal/list/listing"
-	"nines/internal/run/assembly"
 	"nines/workloads"
 )
 
@@ -55,8 +55,8 @@ func (p *page) support() {
 	p.heading(2, "Supported faults")
 	p.paragraph("A [fault](faults.md) must be supported by both the system and its host. Otherwise it is reported as `n/a` and nothing is injected.")
 	kindName := func(k chaos.Kind) string { return k.Name }
-	for _, systems := range [][]adapters.System{adapters.Systems(), adapters.Servers()} {
-		matrix(p, "Faults", chaos.Kinds(), kindName, systems, systemName, func(k chaos.Kind, s adapters.System) bool {
+	for _, systems := range [][]registry.System{registry.Systems(), registry.Servers()} {
+		matrix(p, "Faults", chaos.Kinds(), kindName, systems, systemName, func(k chaos.Kind, s registry.System) bool {
 			return listing.SupportsFault(&s, &k, hosts...)
 		})
 	}
@@ -69,13 +69,13 @@ func (p *page) support() {
 		"See [SSH](../hosts.md#the-ssh-host) and [Kubernetes](../kubernetes.md).")
 
 	p.heading(2, "Supported workloads")
-	for _, systems := range [][]adapters.System{adapters.Systems(), adapters.Servers()} {
+	for _, systems := range [][]registry.System{registry.Systems(), registry.Servers()} {
 		matrix(p, "Workloads", workloads.Catalog(), func(w workloads.Entry) string { return w.Name }, systems, systemName,
-			func(w workloads.Entry, s adapters.System) bool { return listing.SupportsWorkload(&s, &w) })
+			func(w workloads.Entry, s registry.System) bool { return listing.SupportsWorkload(&s, &w) })
 	}
 }
 
-func systemName(s adapters.System) string { return s.Name }
+func systemName(s registry.System) string { return s.Name }
 
 // matrix writes a table of yes and no. Rows with the same cells are merged.
 func matrix[R, C any](p *page, title string, rows []R, rowName func(R) string, columns []C, columnName func(C) string, yes func(R, C) bool) {

@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"nines/analysis/report"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

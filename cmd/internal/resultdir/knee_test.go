@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"nines/analysis/saturation"
-	"nines/cmd/internal/clitest"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 func TestKneeYAML(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"nines/analysis/stored"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/text"
+	"nines/internal/text"
 	"nines/results"
 )
 

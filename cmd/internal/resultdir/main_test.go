@@ -5,7 +5,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 func TestMain(m *testing.M) {

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/redact"
-	"nines/internal/run/assembly"
+	"nines/internal/redact"
 	"nines/results"
 )
 

@@ -20,7 +20,7 @@ import (
 	"nines/analysis/stored"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

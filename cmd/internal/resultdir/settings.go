@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"nines/analysis/compare"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
-	"nines/internal/base/humanize"
-	"nines/internal/base/redact"
-	"nines/internal/run/assembly"
+	"nines/internal/humanize"
+	"nines/internal/redact"
 	"nines/results"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"nines/analysis/compare"
-	"nines/internal/run/assembly"
+	"nines/bench/run/assembly"
 	"nines/results"
 )
 

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/claimsfile"
 	"nines/cmd/internal/cmdline"
@@ -20,8 +21,7 @@ import (
 	"nines/cmd/internal/overrides"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/redact"
-	"nines/internal/run/assembly"
+	"nines/internal/redact"
 )
 
 // Command is nines run, with its flags.

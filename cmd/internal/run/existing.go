@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strconv"
 
-	"nines/adapters"
 	"nines/adapters/host/endpoints"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
+	"nines/bench/run/setup"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/overrides"
-	"nines/internal/run/assembly"
-	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -71,10 +71,10 @@ func (c *endpointFlags) changes(name string, loaded bool) (all []overrides.Chang
 		{Flag: flag, Path: "nodes", Value: nodes, Implied: true},
 	}, withoutLoad(flag, name, loaded))
 	if c.ReadOnly {
-		all = append(all, switchOn(adapters.ReadOnly))
+		all = append(all, switchOn(registry.ReadOnly))
 	}
 	if c.AcceptUnknownRole {
-		all = append(all, switchOn(adapters.AcceptUnknownRole))
+		all = append(all, switchOn(registry.AcceptUnknownRole))
 	}
 	return all
 }

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"nines/cmd/internal/overrides"
-	"nines/internal/base/command"
-	"nines/internal/base/redact"
+	"nines/internal/command"
+	"nines/internal/redact"
 	"nines/results"
 )
 

@@ -9,15 +9,15 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/adapters"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/bench/scenario"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/overrides"
 	"nines/cmd/internal/runner"
-	"nines/internal/base/quantity"
-	"nines/internal/run/assembly"
+	"nines/internal/quantity"
 )
 
 // Changes returns the overrides from all flags except --set.
@@ -109,7 +109,7 @@ func wholeCluster(ctx context.Context, from overrides.Source, sets []scenario.Se
 		return nil
 	}
 	given := sys.Effective(s.Systems[0].Settings)
-	whole, err := contact.OpenWhole(ctx, &sys, adapters.Existing{Settings: given, Getenv: get, Timeout: s.Load.Abandon})
+	whole, err := contact.OpenWhole(ctx, &sys, registry.Existing{Settings: given, Getenv: get, Timeout: s.Load.Abandon})
 	if err != nil {
 		return nil
 	}

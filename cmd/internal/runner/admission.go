@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"nines/internal/run/usage"
+	"nines/bench/run/usage"
 )
 
 // The conditions under which a trial may start beside others. Starting a cluster takes far more CPU time

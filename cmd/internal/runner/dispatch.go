@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/bench/run/assembly"
+	"nines/bench/run/usage"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/run/assembly"
-	"nines/internal/run/usage"
 )
 
 // A job is one attempt at a trial.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/humanize"
-	"nines/internal/run/assembly"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"nines/adapters"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/bench/scenario"
 	"nines/chaos"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/base/humanize"
-	"nines/internal/run/assembly"
+	"nines/internal/humanize"
 	"nines/results"
 )
 
@@ -98,7 +98,7 @@ func CheckBinaries(p assembly.Trial) error {
 }
 
 // binaryEffect says which binary the settings select.
-func binaryEffect(p assembly.Trial, sys *adapters.System, set map[string]string) (string, error) {
+func binaryEffect(p assembly.Trial, sys *registry.System, set map[string]string) (string, error) {
 	if sys.FileText() != nil {
 		return fileEffect(p, sys, set)
 	}
@@ -118,7 +118,7 @@ func binaryEffect(p assembly.Trial, sys *adapters.System, set map[string]string)
 }
 
 // fileEffect says what a trial of a system file runs.
-func fileEffect(p assembly.Trial, sys *adapters.System, set map[string]string) (string, error) {
+func fileEffect(p assembly.Trial, sys *registry.System, set map[string]string) (string, error) {
 	binary, err := sys.FindCommands(set, p.Scenario.Nodes, assembly.HostFor(p).Listed)
 	command, isNode := results.MaelstromCommand(p.System.Name)
 	switch {

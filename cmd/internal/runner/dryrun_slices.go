@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/cmd/internal/console"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/run/assembly"
+	"nines/bench/run/assembly"
 )
 
 // duration estimates how long the trials take on this machine.

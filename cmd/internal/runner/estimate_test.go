@@ -6,10 +6,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/assembly"
+	"nines/bench/run/usage"
 	"nines/cmd/internal/console"
-	"nines/internal/run/assembly"
-	"nines/internal/run/usage"
+	"nines/testbed/support/clitest"
 )
 
 // The dispatcher runs trials that take as long as expected, on an idle machine.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/capacity"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/assembly"
+	"nines/bench/run/usage"
 	"nines/cmd/internal/console"
-	"nines/internal/run/assembly"
-	"nines/internal/run/usage"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 const crashes = "faults: [{at: 2s, for: 1s, fault: crash(leader)}]"

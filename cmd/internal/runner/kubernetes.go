@@ -7,12 +7,12 @@ import (
 	"io"
 	"os"
 
+	"nines/adapters/host/kube"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/kube"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

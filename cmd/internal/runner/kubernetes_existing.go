@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"nines/adapters"
 	"nines/adapters/host/kubernetes"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/run/assembly"
 )
 
 // A podGroup is the existing pods that one selector matches, and the faults planned for them.
@@ -32,7 +32,7 @@ func existingPods(ctx context.Context, target *kubetarget.Target, runs []Pending
 	checked := make(map[string]bool)
 	for _, r := range runs {
 		for _, p := range r.Trials {
-			if !assembly.SelectsPods(p) && (assembly.HostFor(p).Name != assembly.Kubernetes || !adapters.Lodged(p.System.Settings)) {
+			if !assembly.SelectsPods(p) && (assembly.HostFor(p).Name != assembly.Kubernetes || !registry.Lodged(p.System.Settings)) {
 				continue
 			}
 			selector := p.System.Settings["selector"]
@@ -89,7 +89,7 @@ func selectedPods(ctx context.Context, target *kubetarget.Target, p assembly.Tri
 // selectorOf describes the existing pods of a trial, and returns their number if they become its nodes.
 func selectorOf(p assembly.Trial) (theirs *kubernetes.Theirs, nodes int, err error) {
 	if assembly.SelectsPods(p) {
-		theirs, err = adapters.ExistingPods(p.System.Settings)
+		theirs, err = registry.ExistingPods(p.System.Settings)
 		return theirs, 0, err
 	}
 	x, err := assembly.Specify(p)

@@ -7,17 +7,17 @@ import (
 	"testing"
 	"time"
 
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/resultdir/resultdirtest"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // TestResumeReadsAfterLocking checks that the manifest is read after the lock is acquired, so that the
 // last updates of the previous holder, a new part and a failure, are not overwritten.
 func TestResumeReadsAfterLocking(t *testing.T) {
-	run, _, _ := resultdirtest.NewRun(t, "{systems: [null]}")
+	run, _ := resultdirtest.NewRun(t, clitest.Scenario(t, "{systems: [null]}"))
 	lock, err := LockDir(t.Context(), run.Dir(), 0, nil)
 	if err != nil {
 		t.Fatal(err)

@@ -6,7 +6,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/cmd/internal/trialproc/trialtest"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 func TestMain(m *testing.M) {

@@ -8,13 +8,13 @@ import (
 	"sync"
 	"time"
 
+	"nines/bench/run/assembly"
+	"nines/bench/run/usage"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/base/sleep"
-	"nines/internal/run/assembly"
-	"nines/internal/run/usage"
+	"nines/internal/sleep"
 	"nines/results"
 )
 

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/bench/run/assembly"
+	"nines/bench/run/setup"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/base/faultexpr"
-	"nines/internal/base/humanize"
-	"nines/internal/run/assembly"
-	"nines/internal/run/setup"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/faultexpr"
 )
 
 // outline returns the lines that describe a run before it starts.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/clitest"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
+	"nines/bench/run/assembly"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // A rate given as a percentage of the knee is converted to an absolute rate for each system.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

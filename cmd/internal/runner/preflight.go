@@ -7,14 +7,14 @@ import (
 	"slices"
 	"strings"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
-	"nines/internal/base/buildid"
-	"nines/internal/base/environ"
-	"nines/internal/run/assembly"
+	"nines/internal/buildid"
+	"nines/internal/environ"
 	"nines/results"
 )
 

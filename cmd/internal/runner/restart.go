@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"nines/analysis"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/attempt"
 	"nines/cmd/internal/exit"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"nines/analysis"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/run/assembly"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // TestRepeatingErasesNoFailure checks which invalid trials of a slice on a shared machine are kept.

@@ -12,13 +12,13 @@ import (
 	"strconv"
 	"time"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/base/buildid"
-	"nines/internal/run/assembly"
+	"nines/internal/buildid"
 	"nines/results"
 )
 

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/redact"
-	"nines/internal/run/assembly"
+	"nines/internal/redact"
 	"nines/results"
 )
 

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"nines/cmd/internal/console"
-	"nines/internal/base/buildid"
-	"nines/internal/test/golden"
+	"nines/internal/buildid"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func TestOtherVersion(t *testing.T) {

@@ -11,14 +11,14 @@ import (
 	"time"
 
 	"nines/analysis/claims"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/humanize"
-	"nines/internal/run/assembly"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

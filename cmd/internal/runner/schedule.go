@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/bench/run/assembly"
+	"nines/bench/run/usage"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/humanize"
-	"nines/internal/run/assembly"
-	"nines/internal/run/usage"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

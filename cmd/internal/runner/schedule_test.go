@@ -10,14 +10,14 @@ import (
 	"nines/analysis"
 	"nines/analysis/claims"
 	"nines/bench"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/resultdir/resultdirtest"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/run/assembly"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // TestClaimsExit checks that a refuted claim fails the command only if it comes from the user's file.
@@ -155,7 +155,8 @@ func TestProcessIsKilled(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("finding processes needs /proc")
 	}
-	run, s, _ := resultdirtest.NewRun(t, "{systems: [null], warmup: 0s, duration: 1m, load: {rate: 100}, workload: {keys: 10}}")
+	s := clitest.Scenario(t, "{systems: [null], warmup: 0s, duration: 1m, load: {rate: 100}, workload: {keys: 10}}")
+	run, _ := resultdirtest.NewRun(t, s)
 	dir := run.Dir()
 	ended := make(chan error)
 	go func() {

@@ -16,14 +16,14 @@ import (
 	"nines/analysis"
 	"nines/analysis/claims"
 	"nines/analysis/report"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/humanize"
-	"nines/internal/run/assembly"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

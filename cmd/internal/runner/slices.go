@@ -8,11 +8,11 @@ import (
 	"slices"
 	"time"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
-	"nines/cmd/internal/clitest"
-	"nines/internal/run/assembly"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // trialsOfSlices returns the trials of each slice, in the order in which they run.

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/bench/explore"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/explore"
-	"nines/internal/run/assembly"
 )
 
 // runTrial runs a trial in a child process and analyses it.

@@ -9,17 +9,17 @@ import (
 	"strconv"
 	"time"
 
+	"nines/bench/run/assembly"
+	"nines/bench/run/setup"
 	"nines/bench/scenario"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/overrides"
 	"nines/cmd/internal/runner"
-	"nines/internal/base/humanize"
-	"nines/internal/base/quantity"
-	"nines/internal/base/redact"
-	"nines/internal/run/assembly"
-	"nines/internal/run/setup"
+	"nines/internal/humanize"
+	"nines/internal/quantity"
+	"nines/internal/redact"
 	"nines/results"
 )
 

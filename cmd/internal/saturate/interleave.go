@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/rounds"
 	"nines/analysis/saturation"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/rounds"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/rounds"
 	"nines/analysis/saturation"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/console"
-	"nines/internal/comparison/rounds"
-	"nines/internal/run/assembly"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 // Multi-Paxos is compared ten times with a copy of itself, and with a copy that loses a fifth of its time.

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/rounds"
 	"nines/analysis/saturation"
-	"nines/cmd/internal/clitest"
-	"nines/internal/comparison/rounds"
-	"nines/internal/run/assembly"
+	"nines/bench/run/assembly"
+	"nines/testbed/support/clitest"
 )
 
 // As in a scorecard, each system has its own directory. The machine is so noisy that only time ends the rounds.

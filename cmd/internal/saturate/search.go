@@ -9,16 +9,16 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/rounds"
 	"nines/analysis/saturation"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/rounds"
-	"nines/internal/run/assembly"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

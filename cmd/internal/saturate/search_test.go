@@ -19,19 +19,19 @@ import (
 	"time"
 
 	"nines/analysis"
+	"nines/analysis/rounds"
 	"nines/analysis/saturation"
 	"nines/bench"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
-	"nines/internal/base/redact"
-	"nines/internal/comparison/rounds"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
+	"nines/internal/redact"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // queue models a system as an M/M/1 queue with service rate mu per second. A closed loop of n sessions

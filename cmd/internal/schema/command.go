@@ -2,10 +2,10 @@
 package schema
 
 import (
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
-	"nines/internal/run/assembly"
 )
 
 // Command is nines schema.

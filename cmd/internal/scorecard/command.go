@@ -13,16 +13,16 @@ import (
 	"slices"
 	"strings"
 
+	"nines/analysis/scorecard"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/overrides"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/saturate"
-	"nines/internal/base/humanize"
-	"nines/internal/base/redact"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/run/assembly"
+	"nines/internal/humanize"
+	"nines/internal/redact"
 )
 
 // Command is nines scorecard, with its flags.

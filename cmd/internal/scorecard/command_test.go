@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/scorecard"
 	"nines/bench/scenario"
-	"nines/internal/base/redact"
-	"nines/internal/comparison/scorecard"
+	"nines/internal/redact"
 )
 
 func TestScorecardPlans(t *testing.T) {

@@ -17,11 +17,11 @@ import (
 	"nines/analysis/project/rates"
 	"nines/analysis/report"
 	"nines/analysis/saturation"
+	"nines/analysis/scorecard"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/text"
-	"nines/internal/comparison/scorecard"
+	"nines/internal/text"
 	"nines/results"
 )
 

@@ -3,8 +3,8 @@ package scorecard
 import (
 	"slices"
 
+	"nines/analysis/scorecard"
 	"nines/bench/scenario"
-	"nines/internal/comparison/scorecard"
 )
 
 // These --set arguments define steps. No constant rate is a round number, so that the requests meet the timers of a

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench/scenario"
-	"nines/internal/base/redact"
+	"nines/internal/redact"
 )
 
 // A constant load must meet each timer in every tenth of its own period, or of the timer's if that is shorter.

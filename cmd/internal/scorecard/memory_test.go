@@ -4,10 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/capacity"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/runner"
-	"nines/internal/run/assembly"
+	"nines/testbed/support/clitest"
 )
 
 func TestConcurrentStepsShareMemory(t *testing.T) {

@@ -11,11 +11,11 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/scorecard"
 	"nines/cmd/internal/attempt"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/sliceset"
-	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
 

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"time"
 
+	"nines/analysis/scorecard"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/runner"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

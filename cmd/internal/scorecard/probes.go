@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/run"
-	"nines/internal/run/assembly"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/internal/base/redact"
+	"nines/internal/redact"
 )
 
 func TestProbesFollowAShortElectionTimeout(t *testing.T) {

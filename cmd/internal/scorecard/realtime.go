@@ -8,10 +8,10 @@ import (
 	"slices"
 
 	"nines/analysis"
+	"nines/analysis/scorecard"
 	"nines/analysis/stored"
 	"nines/bench/scenario"
 	"nines/cmd/internal/runner"
-	"nines/internal/comparison/scorecard"
 )
 
 // A stuckStep is the step in which the virtual time of a system stopped.

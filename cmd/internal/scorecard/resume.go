@@ -9,11 +9,11 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/stored"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/attempt"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

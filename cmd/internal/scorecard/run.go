@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"nines/analysis/scorecard"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/console"
@@ -17,8 +19,6 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/saturate"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/run/assembly"
 	"nines/results"
 )
 

@@ -13,12 +13,12 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/report"
+	"nines/analysis/scorecard"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/sliceset"
-	"nines/internal/base/humanize"
-	"nines/internal/comparison/scorecard"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"nines/analysis/scorecard"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/sliceset"
-	"nines/internal/comparison/scorecard"
 	"nines/results"
 )
 

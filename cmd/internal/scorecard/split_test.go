@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"nines/analysis/scorecard"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
-	"nines/internal/base/redact"
-	"nines/internal/comparison/scorecard"
+	"nines/internal/redact"
 	"nines/results"
 )
 

@@ -2,8 +2,8 @@ package scorecard
 
 import (
 	"nines/analysis"
+	"nines/analysis/scorecard"
 	"nines/cmd/internal/exit"
-	"nines/internal/comparison/scorecard"
 )
 
 // exitStatus returns the exit status of a scorecard. A violation for which its protocol is known is a

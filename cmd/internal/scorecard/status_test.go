@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/scorecard"
 	"nines/cmd/internal/exit"
-	"nines/internal/comparison/scorecard"
 )
 
 func TestExitStatus(t *testing.T) {

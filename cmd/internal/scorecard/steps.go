@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
+	"nines/analysis/scorecard"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/run"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/saturate"
-	"nines/internal/comparison/scorecard"
-	"nines/internal/run/assembly"
 )
 
 // A scoreRecipe is the scenarios of one class of systems, and the --set arguments that adapt them.

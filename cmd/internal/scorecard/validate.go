@@ -1,6 +1,6 @@
 package scorecard
 
-import "nines/internal/run/assembly"
+import "nines/bench/run/assembly"
 
 // Validate checks the flags without regard to this machine, and returns the trials that are known in advance.
 func (c *Command) Validate() (trials []assembly.Trial, err error) {

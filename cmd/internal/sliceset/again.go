@@ -11,7 +11,7 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

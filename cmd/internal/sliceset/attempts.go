@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/attempt"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

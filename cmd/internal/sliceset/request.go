@@ -1,9 +1,9 @@
 package sliceset
 
 import (
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/run/assembly"
 )
 
 // A Request is what nines merge passes to the command whose slices it has found.

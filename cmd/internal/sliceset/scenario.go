@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"nines/bench/scenario"
-	"nines/internal/base/tree"
+	"nines/internal/tree"
 )
 
 // ScenarioProperties returns what identifies the scenario of a slice that was started in workdir, which is empty if

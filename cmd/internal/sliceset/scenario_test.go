@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
-	"nines/internal/run/assembly"
 )
 
 func TestSlicesMayHaveDifferentCheckouts(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"nines/cmd/internal/exit"
-	"nines/internal/base/buildid"
-	"nines/internal/base/humanize"
+	"nines/internal/buildid"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/capacity"
-	"nines/internal/base/reaper"
+	"nines/internal/reaper"
 )
 
 // A scratch is a temporary directory for unpacked archives and for copies of slices. It is created on first use, and

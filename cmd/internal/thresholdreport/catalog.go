@@ -2,9 +2,9 @@ package thresholdreport
 
 import (
 	"nines/analysis/threshold"
+	"nines/bench/explore"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
-	"nines/internal/explore"
-	"nines/internal/run/assembly"
 )
 
 // Catalog returns [assembly.Catalog] with checks of the thresholds and of ignored fields. Use it to parse the

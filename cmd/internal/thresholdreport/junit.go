@@ -10,7 +10,7 @@ import (
 	"nines/analysis"
 	"nines/analysis/threshold"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/redact"
+	"nines/internal/redact"
 	"nines/results"
 )
 

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 
 	"nines/cmd/internal/exit"
-	"nines/internal/base/redact"
+	"nines/internal/redact"
 )
 
 // ErrRunning is the failure in the JUnit file of a command that has not ended.

@@ -13,8 +13,8 @@ import (
 
 	"nines/analysis"
 	"nines/cmd/internal/exit"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 // readCases returns "name: outcome" for each test case of a report.

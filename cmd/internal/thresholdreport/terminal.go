@@ -8,8 +8,8 @@ import (
 	"unicode"
 
 	"nines/analysis/threshold"
-	"nines/internal/base/humanize"
-	"nines/internal/base/redact"
+	"nines/internal/humanize"
+	"nines/internal/redact"
 )
 
 const width = 80

@@ -14,10 +14,10 @@ import (
 	"nines/analysis/compare"
 	"nines/analysis/stored"
 	"nines/analysis/threshold"
+	"nines/bench/explore"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/redact"
-	"nines/internal/explore"
+	"nines/internal/redact"
 	"nines/results"
 )
 

@@ -12,14 +12,14 @@ import (
 	"syscall"
 	"time"
 
-	"nines/adapters"
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/server"
 	"nines/analysis/stored"
 	"nines/bench"
-	"nines/internal/load/remote"
-	"nines/internal/run/assembly"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
+	"nines/bench/run/remote"
 )
 
 // ServeAgent makes this process a load agent, which takes its task from in and responds on out.
@@ -87,10 +87,10 @@ func joinAsAgent(x *assembly.Spec) (func(host.World) (bench.Cluster, error), err
 		return joinExisting(x)
 	}
 	if x.Host().Name == assembly.Kubernetes {
-		s, err := x.Adapter.Join(adapters.Existing{Settings: x.Settings, Secret: x.Secret, Getenv: noCredentials, Dial: kubernetes.DialInside})
+		s, err := x.Adapter.Join(registry.Existing{Settings: x.Settings, Secret: x.Secret, Getenv: noCredentials, Dial: kubernetes.DialInside})
 		return server.Join(s, StatusInterval), err
 	}
-	s, err := x.Adapter.Launch(adapters.Launch{Settings: x.Settings, Secret: x.Secret})
+	s, err := x.Adapter.Launch(registry.Launch{Settings: x.Settings, Secret: x.Secret})
 	if err != nil {
 		return nil, err
 	}

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/bench/run/assembly"
+	"nines/bench/run/setup"
 	"nines/bench/trial"
-	"nines/cmd/internal/clitest"
-	"nines/internal/run/assembly"
-	"nines/internal/run/setup"
-	"nines/internal/test/golden"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // TestKilledAgent checks that a trial reports a killed agent, and keeps the recorded data.

@@ -10,13 +10,13 @@ import (
 	"os/exec"
 	"slices"
 
+	"nines/bench/run/assembly"
+	"nines/bench/run/declared"
 	"nines/chaos"
 	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/suggest"
-	"nines/internal/run/assembly"
-	"nines/internal/run/declared"
+	"nines/internal/suggest"
 )
 
 // CapabilitiesCommand is the child process of [Lacks]. Its cluster has a time limit, so it ends even if its parent is

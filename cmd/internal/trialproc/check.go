@@ -12,16 +12,16 @@ import (
 	"strings"
 	"time"
 
-	"nines/adapters"
+	"nines/adapters/existing/footprint"
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/bench"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
+	"nines/bench/run/setup"
 	"nines/chaos"
 	"nines/cmd/internal/check/syscheck"
 	"nines/cmd/internal/console"
-	"nines/internal/existing/footprint"
-	"nines/internal/run/assembly"
-	"nines/internal/run/setup"
 	"nines/results"
 )
 
@@ -65,7 +65,7 @@ func check(ctx context.Context, x *assembly.Spec, dir string, stdout io.Writer) 
 	}
 	if x.Adapter.FileText() != nil && x.Adapter.Asked != nil && x.Host().Boxed {
 		c.Join = func() (bench.Cluster, error) {
-			s, err := x.Adapter.Join(adapters.Existing{Settings: x.Settings, Getenv: noCredentials})
+			s, err := x.Adapter.Join(registry.Existing{Settings: x.Settings, Getenv: noCredentials})
 			if err != nil {
 				return nil, err
 			}

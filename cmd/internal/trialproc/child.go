@@ -19,8 +19,8 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
-	"nines/internal/base/environ"
-	"nines/internal/base/redact"
+	"nines/internal/environ"
+	"nines/internal/redact"
 )
 
 // GracePeriod is how long a child may take to stop before it abandons its trial. It is killed after

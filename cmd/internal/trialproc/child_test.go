@@ -12,7 +12,7 @@ import (
 	"nines/bench"
 	"nines/bench/trial"
 	"nines/cmd/internal/console"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // TestMessages checks that progress messages are decoded even if they are split across writes or mixed

@@ -3,8 +3,8 @@ package trialproc
 import (
 	"context"
 
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/console"
-	"nines/internal/run/assembly"
 )
 
 // AgentCommand runs a load agent. Package remote defines its protocol on standard input and output.

@@ -7,10 +7,10 @@ import (
 	"path/filepath"
 	"time"
 
+	"nines/bench/run/assembly"
+	"nines/bench/run/setup"
 	"nines/bench/trial"
 	"nines/cmd/internal/exit"
-	"nines/internal/run/assembly"
-	"nines/internal/run/setup"
 	"nines/results"
 )
 

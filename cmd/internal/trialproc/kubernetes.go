@@ -8,16 +8,16 @@ import (
 	"io"
 	"os"
 
-	"nines/adapters"
 	"nines/adapters/host"
+	"nines/adapters/host/kube"
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/server"
 	"nines/bench"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
-	"nines/internal/kube"
-	"nines/internal/run/assembly"
 )
 
 // startInPods returns the function that starts the trial's server in pods, and has load agents run in
@@ -48,7 +48,7 @@ func startInPods(x *assembly.Spec) (func(host.World) (bench.Cluster, error), err
 		return startReleases(x)
 	}
 	return func(w host.World) (bench.Cluster, error) {
-		s, err := x.Adapter.Join(adapters.Existing{Settings: x.Settings, Secret: x.Secret, Dial: site.Dial})
+		s, err := x.Adapter.Join(registry.Existing{Settings: x.Settings, Secret: x.Secret, Dial: site.Dial})
 		if err := cmp.Or(err, recordPods(&w, what)); err != nil {
 			return nil, errors.Join(err, site.Close())
 		}
@@ -113,5 +113,5 @@ func existingPodsClient(x *assembly.Spec, site *kubernetes.Guest, get func(strin
 	if x.Scenario.Load.Agents > 0 && (secure || get("ETCDCTL_USER") != "") {
 		return nil, errors.New("load.agents: load agents run in pods without secrets, so they cannot use a cluster that requires TLS or a password: remove load.agents")
 	}
-	return existingClient(x, adapters.Existing{Settings: x.Settings, TLS: secure, Getenv: get, Dial: site.Dial})
+	return existingClient(x, registry.Existing{Settings: x.Settings, TLS: secure, Getenv: get, Dial: site.Dial})
 }

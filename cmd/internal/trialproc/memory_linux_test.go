@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/capacity"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 func TestProcessOverMemoryLimitIsKilled(t *testing.T) {

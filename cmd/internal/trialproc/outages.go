@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/bench/run/assembly"
 	"nines/bench/trial"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/prober"
-	"nines/internal/measurement/shard"
-	"nines/internal/run/assembly"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // reportOutages makes a trial on an existing cluster print its outages and degraded periods as they happen, as

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"nines/bench/run/assembly"
 	"nines/bench/trial"
-	"nines/cmd/internal/clitest"
-	"nines/internal/run/assembly"
 	"nines/results"
+	"nines/testbed/support/clitest"
 )
 
 const tenEpisodes = "{systems: etcdraft, faults: [{at: 2s, for: 1s, fault: isolate(n1), episodes: 10}]}"

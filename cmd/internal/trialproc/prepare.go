@@ -7,14 +7,14 @@ import (
 	"os"
 	"time"
 
-	"nines/adapters"
 	"nines/adapters/host/kubernetes"
 	"nines/adapters/host/sandbox"
 	"nines/adapters/host/ssh"
 	"nines/adapters/server"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
-	"nines/internal/run/assembly"
 )
 
 // Prepare prepares what a trial of a real server needs: the server's binary, and a sandbox, machines or pods.
@@ -84,7 +84,7 @@ func ensureBinary(ctx context.Context, p assembly.Trial, notify func(format stri
 }
 
 // ensureRelease finds the binaries that the settings select, and builds them if necessary.
-func ensureRelease(ctx context.Context, p assembly.Trial, sys *adapters.System, set map[string]string, notify func(format string, args ...any)) error {
+func ensureRelease(ctx context.Context, p assembly.Trial, sys *registry.System, set map[string]string, notify func(format string, args ...any)) error {
 	if sys.FileText() != nil || InstalledOnHosts(p, sys, set) {
 		_, err := findBinary(p, sys, set)
 		return err
@@ -99,12 +99,12 @@ func ensureRelease(ctx context.Context, p assembly.Trial, sys *adapters.System, 
 
 // InstalledOnHosts reports whether the server is expected to be installed on the SSH hosts. That is so
 // for servers that cannot be built with Go, unless the scenario names a binary to copy.
-func InstalledOnHosts(p assembly.Trial, sys *adapters.System, set map[string]string) bool {
+func InstalledOnHosts(p assembly.Trial, sys *registry.System, set map[string]string) bool {
 	return assembly.HostFor(p).Listed && sys.Program.Module == "" && set["binary"] == ""
 }
 
 // install finds one version of a server, and builds it if necessary.
-func install(ctx context.Context, sys *adapters.System, binary, version string, notify func(format string, args ...any)) error {
+func install(ctx context.Context, sys *registry.System, binary, version string, notify func(format string, args ...any)) error {
 	path, err := sys.Program.Find(binary, version)
 	if errors.Is(err, os.ErrNotExist) && binary == "" {
 		notify("building %s %s, once; it takes a minute or more", sys.Name, version)

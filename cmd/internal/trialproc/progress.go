@@ -12,7 +12,7 @@ import (
 	"nines/bench/trial"
 	"nines/bench/watch"
 	"nines/cmd/internal/console"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // A progressReporter sends the status of a trial to the parent several times per second.

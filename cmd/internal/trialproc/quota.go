@@ -6,15 +6,15 @@ import (
 	"fmt"
 	"time"
 
-	"nines/adapters"
+	"nines/adapters/existing/footprint"
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/existing/footprint"
-	"nines/internal/run/assembly"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 )
 
 // existingClient returns the client of an existing cluster, which knows what the trial will write.
-func existingClient(x *assembly.Spec, e adapters.Existing) (server.Server, error) {
+func existingClient(x *assembly.Spec, e registry.Existing) (server.Server, error) {
 	s, err := x.Adapter.Join(e)
 	if err == nil {
 		volume, _ := x.WriteVolume()

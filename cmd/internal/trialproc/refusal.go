@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/refusal"
 	"nines/adapters/server"
 	"nines/bench"
+	"nines/bench/run/assembly"
+	"nines/bench/run/setup"
 	"nines/cmd/internal/contact"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/refusal"
-	"nines/internal/run/assembly"
-	"nines/internal/run/setup"
 )
 
 // atEndpoints is an existing cluster, and how its nodes are reached.

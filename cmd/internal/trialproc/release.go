@@ -9,13 +9,13 @@ import (
 	"path/filepath"
 	"time"
 
-	"nines/adapters"
 	"nines/adapters/host"
 	"nines/adapters/host/ssh"
 	"nines/adapters/server"
 	"nines/bench"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/exit"
-	"nines/internal/run/assembly"
 )
 
 // A release is a server that nines starts, with one binary and one configuration.
@@ -60,7 +60,7 @@ func newRelease(x *assembly.Spec, settings map[string]string) (r *release, err e
 	if err := r.locate(x); err != nil {
 		return nil, exit.BadInput(fmt.Errorf("system %s: %w", x.Label, err))
 	}
-	r.server, err = x.Adapter.Launch(adapters.Launch{Settings: settings, Binary: r.binary, Secret: x.Secret})
+	r.server, err = x.Adapter.Launch(registry.Launch{Settings: settings, Binary: r.binary, Secret: x.Secret})
 	return r, err
 }
 
@@ -80,7 +80,7 @@ func (r *release) locate(x *assembly.Spec) (err error) {
 }
 
 // findBinary returns the path of the binary that the settings select, or its name if the nodes have it installed.
-func findBinary(p assembly.Trial, sys *adapters.System, settings map[string]string) (string, error) {
+func findBinary(p assembly.Trial, sys *registry.System, settings map[string]string) (string, error) {
 	switch {
 	case sys.FileText() != nil:
 		return sys.FindCommands(settings, p.Scenario.Nodes, assembly.HostFor(p).Listed)
@@ -91,7 +91,7 @@ func findBinary(p assembly.Trial, sys *adapters.System, settings map[string]stri
 }
 
 // isInstalled reports whether the nodes find the binary by its name: in a pod's image, or on SSH hosts.
-func isInstalled(p assembly.Trial, sys *adapters.System, settings map[string]string) bool {
+func isInstalled(p assembly.Trial, sys *registry.System, settings map[string]string) bool {
 	return assembly.HostFor(p).Name == assembly.Kubernetes || InstalledOnHosts(p, sys, settings)
 }
 
@@ -150,7 +150,7 @@ func sameBinary(a, b string) bool {
 
 // CheckUpgrade returns an error if an upgrade changes only the binary, and selects the original one. onHosts is the
 // path of the new binary if SSH hosts must have it themselves. A binary that is missing is not an error.
-func CheckUpgrade(p assembly.Trial, sys *adapters.System, to *adapters.Release) (onHosts string, err error) {
+func CheckUpgrade(p assembly.Trial, sys *registry.System, to *registry.Release) (onHosts string, err error) {
 	original, errA := findBinary(p, sys, sys.Effective(p.System.Settings))
 	upgraded, errB := findBinary(p, sys, to.Settings)
 	switch {

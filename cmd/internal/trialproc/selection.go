@@ -6,19 +6,19 @@ import (
 	"os"
 	"sync"
 
-	"nines/adapters"
 	"nines/adapters/host"
 	"nines/adapters/host/kubernetes"
 	"nines/bench"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/chaos"
 	"nines/cmd/internal/kubetarget"
-	"nines/internal/run/assembly"
 )
 
 // SelectPods returns the pods behind the endpoints of a trial, after checking that they are ready and
 // that each of its pod faults is possible. It only reads.
 func SelectPods(ctx context.Context, cluster kubetarget.Pinned, p assembly.Trial) (*kubernetes.Selection, error) {
-	theirs, err := adapters.ExistingPods(p.System.Settings)
+	theirs, err := registry.ExistingPods(p.System.Settings)
 	if err != nil {
 		return nil, err
 	}

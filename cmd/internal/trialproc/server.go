@@ -4,14 +4,14 @@ import (
 	"os"
 	"time"
 
-	"nines/adapters"
 	"nines/adapters/host"
 	"nines/adapters/server"
 	"nines/bench"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
-	"nines/internal/run/assembly"
 )
 
 // startServer returns the function that starts the real server of a trial.
@@ -41,7 +41,7 @@ func joinExisting(x *assembly.Spec) (func(host.World) (bench.Cluster, error), er
 	if err != nil {
 		return nil, exit.BadInput(err)
 	}
-	s, err := existingClient(x, adapters.Existing{Settings: x.Settings, TLS: site.TLS, Getenv: get, Timeout: x.Scenario.Load.Abandon})
+	s, err := existingClient(x, registry.Existing{Settings: x.Settings, TLS: site.TLS, Getenv: get, Timeout: x.Scenario.Load.Abandon})
 	if err != nil {
 		return nil, exit.BadInput(err)
 	}

@@ -16,14 +16,14 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/resultdir/resultdirtest"
-	"nines/internal/base/redact"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
+	"nines/internal/redact"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // stuckWays lists ways to stop the clock of a synctest bubble, each with a goroutine that never blocks
@@ -49,7 +49,8 @@ func TestStuckBubble(t *testing.T) {
 	for way, want := range stuckWays {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()
-			run, s, _ := resultdirtest.NewRun(t, "{systems: [null], warmup: 0s, duration: 1h, load: {rate: 100}, workload: {keys: 10}, time: virtual}")
+			s := clitest.Scenario(t, "{systems: [null], warmup: 0s, duration: 1h, load: {rate: 100}, workload: {keys: 10}, time: virtual}")
+			run, _ := resultdirtest.NewRun(t, s)
 			dir := run.Dir()
 			child := exec.CommandContext(t.Context(), Executable(), "-test.run=^TestStuckBubble$", "-test.v")
 			child.Env = append(os.Environ(), "NINES_TEST_STUCK="+way, "NINES_TEST_DIR="+dir)

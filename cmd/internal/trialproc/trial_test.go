@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/cmd/internal/clitest"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/resultdir/resultdirtest"
-	"nines/internal/run/assembly"
+	"nines/testbed/support/clitest"
 )
 
 // TestFaultUnsupported checks the detection of unsupported faults, for which no further part is run.
@@ -21,7 +21,8 @@ func TestFaultUnsupported(t *testing.T) {
 
 // TestDiscard checks that the parent removes what a child could not clean up.
 func TestDiscard(t *testing.T) {
-	run, s, undo := resultdirtest.NewRun(t, "{systems: [null], warmup: 0s, duration: 1s, load: {rate: 100}, workload: {keys: 10}}")
+	s := clitest.Scenario(t, "{systems: [null], warmup: 0s, duration: 1s, load: {rate: 100}, workload: {keys: 10}}")
+	run, undo := resultdirtest.NewRun(t, s)
 	dir := run.Dir()
 	p := assembly.Plan(s)[0]
 	if _, err := run.Begin(p.Name, p.System.Label, p.Repeat); err != nil {

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"nines/bench/run/virtualtime"
 	"nines/bench/trial"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/run/virtualtime"
 	"nines/results"
 )
 

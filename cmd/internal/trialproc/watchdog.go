@@ -10,10 +10,10 @@ import (
 	"sync"
 	"time"
 
+	"nines/bench/run/assembly"
+	"nines/bench/run/watchdog"
 	"nines/bench/trial"
-	"nines/internal/base/stacks"
-	"nines/internal/run/assembly"
-	"nines/internal/run/watchdog"
+	"nines/internal/stacks"
 	"nines/results"
 )
 

@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"nines/bench"
+	"nines/bench/run/assembly"
 	"nines/bench/trial"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/exit"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/clitest"
+	"nines/testbed/support/golden"
 )
 
 // watched is a trial of the null system in virtual time, under a watchdog.

@@ -11,10 +11,10 @@ import (
 	"runtime"
 	"runtime/debug"
 
+	"nines/bench/explore"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/console"
-	"nines/internal/explore"
-	"nines/internal/run/assembly"
 )
 
 // A Worker is a process that runs many trials of a search in virtual time, one after another.

@@ -7,11 +7,11 @@ import (
 	"runtime"
 	"slices"
 
+	"nines/bench/run/assembly"
+	"nines/bench/run/setup"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/list/listing"
-	"nines/internal/run/assembly"
-	"nines/internal/run/setup"
 	"nines/results"
 )
 

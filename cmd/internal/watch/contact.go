@@ -7,11 +7,11 @@ import (
 	"os/exec"
 	"time"
 
+	"nines/adapters/existing/reconnect"
+	"nines/adapters/existing/service"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/prober"
-	"nines/internal/existing/reconnect"
-	"nines/internal/existing/service"
 )
 
 // connect starts the cluster and waits for its first response. If it returns an error, it has closed the cluster.

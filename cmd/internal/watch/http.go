@@ -12,11 +12,11 @@ import (
 	"strings"
 	"unicode"
 
+	"nines/adapters/existing/refusal"
+	"nines/adapters/existing/service"
 	"nines/adapters/host/endpoints"
 	"nines/cmd/internal/contact"
-	"nines/internal/base/redact"
-	"nines/internal/existing/refusal"
-	"nines/internal/existing/service"
+	"nines/internal/redact"
 )
 
 // maxRequestFile is the maximum size of a file with headers or a request body.

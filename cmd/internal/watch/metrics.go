@@ -11,7 +11,7 @@ import (
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/prober"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 	"nines/results"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/cmd/internal/prober"
-	"nines/internal/base/table"
+	"nines/internal/table"
 	"nines/results"
 )
 

@@ -11,8 +11,8 @@ import (
 	"nines/analysis"
 	"nines/analysis/project"
 	"nines/cmd/internal/prober"
-	"nines/internal/test/golden"
 	"nines/results"
+	"nines/testbed/support/golden"
 )
 
 func down(from, to float64, what string) prober.Outage {

@@ -7,13 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"nines/adapters/existing/messaging"
+	"nines/adapters/existing/service"
 	"nines/bench"
 	"nines/cmd/internal/prober"
-	"nines/internal/base/humanize"
-	"nines/internal/existing/service"
-	"nines/internal/load/messaging"
-	"nines/internal/measurement/shard"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 const (

@@ -8,9 +8,9 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/cmd/internal/prober"
-	"nines/internal/load/readback"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
+	"nines/workloads/readback"
 )
 
 const (

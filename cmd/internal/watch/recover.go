@@ -9,9 +9,9 @@ import (
 	"slices"
 
 	"nines/bench"
+	"nines/bench/run/setup"
 	"nines/bench/trial"
 	"nines/cmd/internal/runner"
-	"nines/internal/run/setup"
 	"nines/results"
 )
 

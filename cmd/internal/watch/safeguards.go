@@ -11,10 +11,10 @@ import (
 	"syscall"
 	"time"
 
+	"nines/adapters/existing/footprint"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/prober"
-	"nines/internal/base/humanize"
-	"nines/internal/existing/footprint"
+	"nines/internal/humanize"
 	"nines/results"
 )
 

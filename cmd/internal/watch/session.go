@@ -13,9 +13,11 @@ import (
 	"sync"
 	"time"
 
+	"nines/adapters/existing/footprint"
 	"nines/adapters/server"
 	"nines/analysis/report"
 	"nines/bench"
+	"nines/bench/run/setup"
 	"nines/bench/trial"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/contact"
@@ -23,9 +25,7 @@ import (
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/prober"
 	"nines/cmd/internal/resultdir"
-	"nines/internal/base/redact"
-	"nines/internal/existing/footprint"
-	"nines/internal/run/setup"
+	"nines/internal/redact"
 	"nines/results"
 )
 

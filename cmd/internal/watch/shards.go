@@ -7,8 +7,8 @@ import (
 	"nines/bench"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/prober"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // plannedFacts returns what is known about the trial before it begins.

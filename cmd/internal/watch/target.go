@@ -9,27 +9,27 @@ import (
 	"slices"
 	"time"
 
-	"nines/adapters"
+	"nines/adapters/existing/footprint"
+	"nines/adapters/existing/messaging"
+	"nines/adapters/existing/refusal"
+	"nines/adapters/existing/service"
 	"nines/adapters/host"
 	"nines/adapters/host/endpoints"
 	"nines/adapters/server"
 	"nines/bench"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
+	"nines/bench/run/setup"
 	"nines/bench/scenario"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/trialproc"
-	"nines/internal/base/command"
-	"nines/internal/base/redact"
-	"nines/internal/base/suggest"
-	"nines/internal/base/text"
-	"nines/internal/existing/footprint"
-	"nines/internal/existing/refusal"
-	"nines/internal/existing/service"
-	"nines/internal/load/messaging"
-	"nines/internal/measurement/shard"
-	"nines/internal/run/assembly"
-	"nines/internal/run/setup"
+	"nines/internal/command"
+	"nines/internal/redact"
+	"nines/internal/suggest"
+	"nines/internal/text"
 	"nines/results"
+	"nines/results/measure/shard"
 	"nines/workloads"
 )
 
@@ -42,15 +42,15 @@ func (c *Request) server(ctx context.Context, get func(string) string) (*target,
 	redact.FromContext(ctx).Learn(string(sys.FileText()))
 	set := sys.Effective(map[string]string{"endpoints": c.Endpoints})
 	if c.ReadOnly {
-		set[adapters.ReadOnly] = "true"
+		set[registry.ReadOnly] = "true"
 	}
 	if c.AcceptUnknownRole {
-		set[adapters.AcceptUnknownRole] = "true"
+		set[registry.AcceptUnknownRole] = "true"
 	}
 	if _, err := sys.Prepare(set); err != nil {
 		return nil, err
 	}
-	access := adapters.Existing{Settings: set, Getenv: get, Timeout: max(c.Timeout, c.Deadline)}
+	access := registry.Existing{Settings: set, Getenv: get, Timeout: max(c.Timeout, c.Deadline)}
 	var client *contact.Client
 	if c.ValidateOnly || c.Wait { // endpoints that hang must not delay the watch, so connect finds the other nodes
 		client, err = contact.Open(&sys, access)
@@ -234,8 +234,8 @@ func (c *Request) target(ctx context.Context) (*target, error) {
 }
 
 // LookupServer looks up a server, or reads a system file, and checks its endpoints.
-func LookupServer(name, addresses string) (sys adapters.System, err error) {
-	lookup := adapters.Lookup
+func LookupServer(name, addresses string) (sys registry.System, err error) {
+	lookup := registry.Lookup
 	if all := Servers(); scenario.IsSystemFile(name) {
 		lookup = readSystemFile
 	} else if !slices.Contains(all, name) {
@@ -251,17 +251,17 @@ func LookupServer(name, addresses string) (sys adapters.System, err error) {
 	return sys, err
 }
 
-func readSystemFile(path string) (adapters.System, error) {
+func readSystemFile(path string) (registry.System, error) {
 	data, err := text.ReadFile(path, text.MostYAML)
 	if err != nil {
-		return adapters.System{}, fmt.Errorf("system file: %w", err)
+		return registry.System{}, fmt.Errorf("system file: %w", err)
 	}
-	return adapters.FromFile(path, data)
+	return registry.FromFile(path, data)
 }
 
 // Servers returns the names of the servers that nines watch supports.
 func Servers() (names []string) {
-	for _, s := range adapters.Joinable() {
+	for _, s := range registry.Joinable() {
 		names = append(append(names, s.Name), s.Aliases...)
 	}
 	return names

@@ -29,8 +29,8 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
-	"nines/internal/base/humanize"
-	"nines/internal/base/redact"
+	"nines/internal/humanize"
+	"nines/internal/redact"
 	"nines/results"
 )
 

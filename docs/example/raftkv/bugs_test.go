@@ -11,7 +11,7 @@ import (
 
 	"nines/bench/servicetest"
 	"nines/docs/example/raftkv"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

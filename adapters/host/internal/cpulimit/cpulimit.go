@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/base/hrtimer"
+	"nines/internal/hrtimer"
 )
 
 // Period is the time over which a quota is enforced. It is the default of a cgroup's cpu.max.

@@ -16,7 +16,7 @@ import (
 	"nines/adapters/host"
 	"nines/adapters/host/internal/namespace"
 	"nines/adapters/host/internal/volume"
-	"nines/internal/base/environ"
+	"nines/internal/environ"
 )
 
 // Main runs a container's init or the FUSE server if args show that the process was started as one. In

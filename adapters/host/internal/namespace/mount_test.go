@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // TestReadOnlyOnOldKernels runs itself again in user and mount namespaces of its own.

@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"nines/adapters/host/internal/cpulimit"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // A Node manages the containers of one node: one for each command that was started on it.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"nines/adapters/host/internal/agent"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // A Conn is the connection to an agent that has reported that it is ready.

@@ -11,7 +11,7 @@ import (
 	"go.uber.org/goleak"
 
 	"nines/adapters/host"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // The agents are tested through the hosts that start them.

@@ -16,9 +16,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"nines/adapters/internal/livetest"
 	"nines/chaos"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/livetest"
 )
 
 // describePaths returns what each path holds. It lists no directory, because that would refresh the kernel's cache.

@@ -17,9 +17,9 @@ import (
 	"go.uber.org/goleak"
 	"golang.org/x/sys/unix"
 
-	"nines/adapters/internal/livetest"
 	"nines/chaos"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
+	"nines/testbed/support/livetest"
 )
 
 // inNamespaceEnv is set when the test binary has re-executed itself in a mount namespace.

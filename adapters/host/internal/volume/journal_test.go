@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/test/property"
+	"nines/testbed/support/property"
 
 	"pgregory.net/rapid"
 )

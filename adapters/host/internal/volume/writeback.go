@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // Linux's default writeback settings.

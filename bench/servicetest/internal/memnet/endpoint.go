@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"nines/internal/base/sleep"
+	"nines/internal/sleep"
 )
 
 // An Endpoint is the network as one process uses it.

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"nines/chaos"
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 )
 
 // minDelay is the shortest time that a packet takes. Without it, an exchange of messages could stop virtual time.

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/internal/base/sleep"
-	"nines/internal/measurement/shard"
+	"nines/internal/humanize"
+	"nines/internal/sleep"
+	"nines/results/measure/shard"
 )
 
 // A Check tests one system.

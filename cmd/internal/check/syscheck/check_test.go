@@ -12,7 +12,7 @@ import (
 
 	"nines/adapters/server"
 	"nines/bench"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 )
 
 // A fakeCluster has one copy of the data, and at most one defect.

@@ -10,8 +10,8 @@ import (
 	"nines/adapters/server"
 	"nines/bench"
 	"nines/chaos"
-	"nines/internal/base/humanize"
-	"nines/internal/base/sleep"
+	"nines/internal/humanize"
+	"nines/internal/sleep"
 )
 
 func (c *Check) leader(ctx context.Context) (string, error) {

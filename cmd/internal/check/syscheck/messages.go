@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/internal/base/sleep"
+	"nines/internal/humanize"
+	"nines/internal/sleep"
 )
 
 // receiveAll consumes through the node that accepted the last message, until every confirmed message has

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // PrintOptions prints the rules for the args, env and config of a process, if it has any, in the layout of

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // position checks that every replica reports a log position. A position check that fails reads as 0 in a trial, and

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/base/humanize"
-	"nines/internal/measurement/shard"
+	"nines/internal/humanize"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // shards lists the shards of a sharded system.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // A shardedCluster has the fake cluster as its first shard, and a second one on n4 that owns few keys.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"nines/adapters"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/chaos"
-	"nines/internal/run/assembly"
 )
 
 // Titles of the groups of [Faults] whose items are not faults.
@@ -17,13 +17,13 @@ const (
 )
 
 // Faults returns the topic for nines list faults.
-func Faults(outside ...adapters.System) Topic {
+func Faults(outside ...registry.System) Topic {
 	t := Topic{Name: "faults", Note: "A scenario step looks like this: {at: 5s, for: 4s, fault: kill(leader)}"}
 	hosts, systems := Hosts(), RealSystems(outside...)
 	for _, k := range chaos.Kinds() {
 		item := Item{Name: k.Name, Description: k.Does, Forms: k.Usage, Example: k.Example, Facts: []Fact{
 			list("Hosts", namesWhere(hosts, func(h *assembly.Host) (string, bool) { return h.Name, h.Supports(&k) })),
-			list("Systems", namesWhere(systems, func(s *adapters.System) (string, bool) { return s.Name, SupportsFault(s, &k, hosts...) })),
+			list("Systems", namesWhere(systems, func(s *registry.System) (string, bool) { return s.Name, SupportsFault(s, &k, hosts...) })),
 		}}
 		for _, p := range k.Params {
 			item.Parameters = append(item.Parameters, Parameter{p.Name, p.Means, p.Range})
@@ -31,7 +31,7 @@ func Faults(outside ...adapters.System) Topic {
 		t.add(k.Traits().Group, item)
 	}
 	for _, w := range chaos.PointWords() {
-		having := namesWhere(systems, func(s *adapters.System) (string, bool) { return s.Name, slices.Contains(s.Points, w.Name) })
+		having := namesWhere(systems, func(s *registry.System) (string, bool) { return s.Name, slices.Contains(s.Points, w.Name) })
 		t.add(PointsTitle, Item{Name: w.Name, Description: w.Means, Facts: []Fact{list("Systems", having)}})
 	}
 	for _, w := range chaos.TargetWords() {

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"nines/adapters"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/run/assembly"
 )
 
 // TestFaultDocs checks that every parameter of a fault is documented, and that its example parses.
@@ -62,7 +62,7 @@ func parameters(forms []string) (most int) {
 // TestLeaderFaults checks that faults around a leader are refused for systems without one.
 func TestLeaderFaults(t *testing.T) {
 	for _, fault := range []string{"quorum-loss(follower)", "constrained(follower, 250ms)", "chained(follower)"} {
-		for _, s := range adapters.Systems() {
+		for _, s := range registry.Systems() {
 			text := fmt.Sprintf("{systems: [%s], nodes: 5, duration: 20s, faults: [{at: 5s, for: 4s, fault: %q}]}", s.Name, fault)
 			_, err := scenario.Parse("around.yaml", []byte(text), assembly.Catalog())
 			leads := slices.Contains([]string{"etcdraft", "hashiraft", "paxos", "omnipaxos", "raft"}, s.Name)

@@ -8,13 +8,13 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"nines/adapters"
 	"nines/analysis/project/rates"
+	"nines/bench/run/registry"
 	"nines/cmd/internal/claimsfile"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
-	"nines/internal/base/humanize"
-	"nines/internal/base/suggest"
+	"nines/internal/humanize"
+	"nines/internal/suggest"
 )
 
 // Names returns what can be listed.
@@ -23,7 +23,7 @@ func Names() []string {
 }
 
 // Print prints a list, or the details of the item with that name.
-func Print(out io.Writer, what, name string, outside ...adapters.System) error {
+func Print(out io.Writer, what, name string, outside ...registry.System) error {
 	if file := map[string][]byte{"rates": rates.BuiltinText(), "claims": claimsfile.BuiltinText()}[what]; file != nil {
 		if name != "" {
 			return exit.BadInput(fmt.Errorf("nines list %s prints a YAML file and takes no name: remove %q", what, name))
@@ -54,7 +54,7 @@ func (t *Topic) Print(out io.Writer, name string) error {
 }
 
 // Lookup returns the topic with that name. Rates and claims are files, not topics.
-func Lookup(what string, outside ...adapters.System) (Topic, error) {
+func Lookup(what string, outside ...registry.System) (Topic, error) {
 	switch what {
 	case "systems":
 		return Systems(outside...), nil

@@ -7,10 +7,10 @@ import (
 	"unicode/utf8"
 
 	"nines/analysis/report"
+	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/chaos"
-	"nines/internal/run/assembly"
-	"nines/internal/test/golden"
+	"nines/testbed/support/golden"
 	"nines/workloads"
 )
 

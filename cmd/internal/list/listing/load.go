@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"strings"
 
-	"nines/adapters"
-	"nines/bench/balance"
+	"nines/bench/run/registry"
 	"nines/bench/scenario"
 	"nines/workloads"
+	"nines/workloads/balance"
 )
 
 // Workloads returns the topic for nines list workloads.
-func Workloads(outside ...adapters.System) Topic {
+func Workloads(outside ...registry.System) Topic {
 	t := Topic{Name: "workloads", Note: "Every workload also checks that acknowledged writes survive and that replicas agree. " +
 		"Key distributions: " + strings.Join(workloads.Distributions(), ", ") + "."}
 	systems := RealSystems(outside...)
@@ -27,7 +27,7 @@ func Workloads(outside ...adapters.System) Topic {
 			Name: w.Name, Description: w.About, Settings: workloadSettings(&w), Example: "workload: {name: " + w.Name + "}",
 			Facts: []Fact{
 				{"Checks", w.Verifies},
-				list("Systems", namesWhere(systems, func(s *adapters.System) (string, bool) { return s.Name, SupportsWorkload(s, &w) })),
+				list("Systems", namesWhere(systems, func(s *registry.System) (string, bool) { return s.Name, SupportsWorkload(s, &w) })),
 			},
 		})
 	}

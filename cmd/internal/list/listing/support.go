@@ -3,11 +3,11 @@ package listing
 import (
 	"slices"
 
-	"nines/adapters"
 	"nines/adapters/server"
 	"nines/bench"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/chaos"
-	"nines/internal/run/assembly"
 	"nines/workloads"
 )
 
@@ -23,12 +23,12 @@ func Hosts() []assembly.Host {
 }
 
 // RealSystems returns the in-process systems and the real servers, without the negative controls.
-func RealSystems(outside ...adapters.System) []adapters.System {
-	return slices.Concat(outside, adapters.Systems(), adapters.Servers())
+func RealSystems(outside ...registry.System) []registry.System {
+	return slices.Concat(outside, registry.Systems(), registry.Servers())
 }
 
 // RunsOn reports whether a host can run a system.
-func RunsOn(s *adapters.System, h *assembly.Host) bool {
+func RunsOn(s *registry.System, h *assembly.Host) bool {
 	if h.Systems == nil {
 		return s.Program == nil
 	}
@@ -36,7 +36,7 @@ func RunsOn(s *adapters.System, h *assembly.Host) bool {
 }
 
 // SupportsFault reports whether a system supports a fault on at least one of the hosts.
-func SupportsFault(s *adapters.System, k *chaos.Kind, hosts ...assembly.Host) bool {
+func SupportsFault(s *registry.System, k *chaos.Kind, hosts ...assembly.Host) bool {
 	if s.Nodes == 1 && k.Name == "reads-only" { // another node must get the writes
 		return false
 	}
@@ -44,7 +44,7 @@ func SupportsFault(s *adapters.System, k *chaos.Kind, hosts ...assembly.Host) bo
 }
 
 // SupportsWorkload reports whether a system with default settings can run a workload.
-func SupportsWorkload(s *adapters.System, w *workloads.Entry) bool {
+func SupportsWorkload(s *registry.System, w *workloads.Entry) bool {
 	if assembly.CheckOperations(s, nil, w, 0) != nil {
 		return false
 	}

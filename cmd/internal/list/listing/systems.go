@@ -3,9 +3,9 @@ package listing
 import (
 	"slices"
 
-	"nines/adapters"
+	"nines/bench/run/assembly"
+	"nines/bench/run/registry"
 	"nines/chaos"
-	"nines/internal/run/assembly"
 	"nines/workloads"
 )
 
@@ -13,29 +13,29 @@ import (
 const ControlsTitle = "Negative controls"
 
 // Systems returns the topic for nines list systems.
-func Systems(outside ...adapters.System) Topic {
+func Systems(outside ...registry.System) Topic {
 	t := Topic{Name: "systems", Note: "Negative controls have planted bugs that the checkers must catch (nines run controls, or nines explore). " +
 		"nines doctor shows which servers are installed."}
 	hosts := Hosts()
 	for _, s := range outside {
 		t.add("Systems that this binary adds", system(&s, hosts))
 	}
-	replaced := func(s adapters.System) bool {
-		return slices.ContainsFunc(outside, func(own adapters.System) bool { return own.Name == s.Name })
+	replaced := func(s registry.System) bool {
+		return slices.ContainsFunc(outside, func(own registry.System) bool { return own.Name == s.Name })
 	}
-	for _, s := range slices.DeleteFunc(adapters.Systems(), replaced) {
+	for _, s := range slices.DeleteFunc(registry.Systems(), replaced) {
 		t.add("In-process systems", system(&s, hosts))
 	}
-	for _, s := range adapters.Servers() {
+	for _, s := range registry.Servers() {
 		t.add("Real servers", system(&s, hosts))
 	}
-	for _, s := range slices.DeleteFunc(adapters.Broken(), replaced) {
+	for _, s := range slices.DeleteFunc(registry.Broken(), replaced) {
 		t.add(ControlsTitle, system(&s, hosts))
 	}
 	return t
 }
 
-func system(s *adapters.System, hosts []assembly.Host) Item {
+func system(s *registry.System, hosts []assembly.Host) Item {
 	item := Item{Name: s.Name, Description: s.About, Facts: []Fact{
 		list("Hosts", namesWhere(hosts, func(h *assembly.Host) (string, bool) { return h.Name, RunsOn(s, h) })),
 		list("Faults", namesWhere(chaos.Kinds(), func(k *chaos.Kind) (string, bool) { return k.Name, SupportsFault(s, k, hosts...) })),

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A Writer lays out text in two columns, wrapped to a width.

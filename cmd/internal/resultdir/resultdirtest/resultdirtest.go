@@ -6,18 +6,16 @@ import (
 	"testing"
 
 	"nines/bench/scenario"
-	"nines/cmd/internal/clitest"
 	"nines/cmd/internal/resultdir"
 	"nines/results"
 )
 
 // NewRun creates the results directory of a scenario, with all trials planned.
-func NewRun(t *testing.T, text string) (run *results.Run, s *scenario.Scenario, undo func() bool) {
+func NewRun(t *testing.T, s *scenario.Scenario) (run *results.Run, undo func() bool) {
 	t.Helper()
-	s = clitest.Scenario(t, text)
 	run, undo, err := resultdir.CreatePlanned(filepath.Join(t.TempDir(), "run"), s, nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return run, s, undo
+	return run, undo
 }

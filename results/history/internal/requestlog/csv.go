@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/internal/base/table"
+	"nines/internal/humanize"
+	"nines/internal/table"
 )
 
 // A csvReader reads the rows of a CSV log.

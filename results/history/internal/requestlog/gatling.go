@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/internal/base/table"
+	"nines/internal/humanize"
+	"nines/internal/table"
 )
 
 // gatlingHopDelay is the longest time from a redirect until Gatling starts the next hop.

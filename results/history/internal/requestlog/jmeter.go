@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/table"
+	"nines/internal/table"
 )
 
 // JMeter logs more than requests. A sample is followed by its sub-results, a transaction controller has a

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"nines/internal/base/table"
+	"nines/internal/table"
 )
 
 // jmeterMapping returns the columns of a JMeter log with a header. All but the first three are optional.

@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"time"
 
-	"nines/internal/base/table"
+	"nines/internal/table"
 )
 
 // readJMeterXML reads a JMeter log in XML. Each sample is an element, which contains its sub-results or, for

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"time"
 
-	"nines/internal/base/table"
+	"nines/internal/table"
 )
 
 // eachLine calls do with each line that is not blank. A line is unterminated if the file ends within it.

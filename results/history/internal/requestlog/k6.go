@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/table"
+	"nines/internal/table"
 )
 
 // k6 writes one row for each metric of a request or an iteration. These are the metrics that are read.

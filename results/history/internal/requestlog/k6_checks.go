@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A failed check of a k6 script fails a request, as a failed assertion does in JMeter and Gatling. k6 logs a

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // k6 does not log a request that it interrupts, but it logs how much data each interrupted iteration

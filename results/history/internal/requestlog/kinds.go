@@ -10,7 +10,7 @@ import (
 	"unicode"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 const (

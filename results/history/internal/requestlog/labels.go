@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 const (

@@ -24,9 +24,9 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/spill"
-	"nines/internal/base/table"
+	"nines/internal/table"
 	"nines/results"
+	"nines/results/spill"
 )
 
 const (

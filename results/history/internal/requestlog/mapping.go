@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/suggest"
-	"nines/internal/base/table"
+	"nines/internal/suggest"
+	"nines/internal/table"
 )
 
 // The roles that a column of a CSV log can have.

@@ -2,7 +2,7 @@ package requestlog
 
 import (
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A reason is why a valid row does not count as a request.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
-	"nines/internal/base/table"
+	"nines/internal/humanize"
+	"nines/internal/table"
 	"nines/results"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"nines/internal/base/table"
+	"nines/internal/table"
 )
 
 // anyRedirect stands for all statuses from 300 to 399.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"nines/bench"
-	"nines/internal/base/humanize"
+	"nines/internal/humanize"
 )
 
 // A statement is one name of --reads or --writes.

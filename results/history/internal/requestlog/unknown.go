@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"regexp"
 
-	"nines/internal/base/table"
+	"nines/internal/table"
 )
 
 // Unrecognized returns the error for a file that starts with head, and is neither a history nor a known log.

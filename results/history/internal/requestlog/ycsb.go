@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/internal/base/table"
+	"nines/internal/table"
 	"nines/results"
 )
 

@@ -26,7 +26,7 @@ import (
 	"sync"
 	"time"
 
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 	"nines/results"
 )
 

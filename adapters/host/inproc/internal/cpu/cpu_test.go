@@ -10,7 +10,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"nines/internal/base/eventloop"
+	"nines/internal/eventloop"
 	"nines/results"
 )
 

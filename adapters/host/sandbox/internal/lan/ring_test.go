@@ -16,7 +16,7 @@ import (
 	"nines/adapters/host/internal/namespace"
 	"nines/adapters/link"
 	"nines/chaos"
-	"nines/internal/test/testenv"
+	"nines/internal/testenv"
 )
 
 // The tests run in a container if one can be created.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"testing"
 
-	"nines/internal/measurement/shard"
+	"nines/results/measure/shard"
 )
 
 func TestEverySlotIsInAShard(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"nines/internal/measurement/shard"
 	"nines/results"
+	"nines/results/measure/shard"
 )
 
 // A layout is the shards at the start of a measurement.

@@ -1,0 +1,26 @@
+package threepc_test
+
+import (
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"nines/adapters/adaptertest"
+	"nines/adapters/protocol/threepc"
+	"nines/internal/testenv"
+)
+
+func TestMain(m *testing.M) {
+	adaptertest.TakeTurns()
+	goleak.VerifyTestMain(m)
+}
+
+func TestSystem(t *testing.T) {
+	open, err := threepc.Open(threepc.DefaultConfig())
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The protocol does not tolerate partitions; see TestPartition.
+	testenv.Primary(t)
+	adaptertest.Run(t, adaptertest.System{Open: open, Nodes: 3, Partitioned: true, Txns: true, Synchronous: true, Queues: true})
+}
