@@ -174,7 +174,7 @@ func Longest(o Outages, from, to, slack number.MS) Outage {
 }
 
 // since reports whether the outage started at or after t. One that lasted beyond t may appear to start
-// up to slack earlier.
+// up to slack earlier, because a fault also stops the probes in flight.
 func (o Outage) since(t, slack number.MS) bool {
 	return o.Start >= t || o.Start >= t-slack && o.Start+o.Length > t
 }

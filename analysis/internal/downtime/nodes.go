@@ -16,7 +16,8 @@ type NodeOut struct {
 	SLO  Outages `json:"slo"`
 }
 
-// nodeOutages returns the streams of each node, or nil if the probes are routed.
+// nodeOutages returns the streams of each node. It returns nil if one client routes the probes to their shards: only
+// the status polls can then show that a node is down.
 //
 // If each node is a shard, a node has a stream for each. If the shards are groups, a failed probe usually means that
 // its shard is down, so a node is down only while its probes to all shards fail and another node serves.

@@ -36,7 +36,8 @@ type Outcome struct {
 	Censored bool      `json:"censored,omitempty"`
 	// Timeouts is After in units of the system's election timeout.
 	Timeouts number.MS `json:"election_timeouts"`
-	// Changes is the number of terms that got a leader, or nil if there are no leader events.
+	// Changes is the number of terms that got a leader, or nil if there are no leader events. A leader that wins again
+	// counts, as a re-election.
 	Changes *int `json:"leader_changes"`
 	// NewLeaders is the part of Changes in which another node took over.
 	NewLeaders *int `json:"new_leaders,omitempty"`

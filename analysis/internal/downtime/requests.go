@@ -51,7 +51,9 @@ func (t *trial) servedAll(within time.Duration) bool {
 	return true
 }
 
-// workloadStream returns the requests that were sent, apart from those that failed because their node was down.
+// workloadStream returns the requests that were sent, apart from those that failed because their node was down. A client
+// that is pinned to a dead node therefore makes no outage, and neither does a route that is slow to leave one. In a
+// thinned trial, the requests are a random sample of the workload.
 func (t *trial) workloadStream(usual time.Duration) *requestStream {
 	st := &requestStream{
 		requests:   make([]request, 0, t.Workload.Len()),
@@ -72,6 +74,7 @@ func (t *trial) workloadStream(usual time.Duration) *requestStream {
 		if s.Done == bench.Never { // an imported history may not say when its client gave up
 			r.Done = r.Sent
 		}
+		// An abort counts as a response, except after a fault that can interrupt a transaction.
 		switch {
 		case s.Outcome == bench.OK:
 		case r.aborted && !outage.Intersects(interrupted, outage.Outage{From: r.Sent, To: r.Done}):
@@ -147,7 +150,8 @@ func (st *requestStream) spacing() time.Duration {
 	return max(1, between[len(between)*3/4])
 }
 
-// idle returns the periods from a success until the next request, in which no other success was pending.
+// idle returns the periods from a success until the next request, in which no other success was pending. They are
+// no part of the ordinary pause.
 func (st *requestStream) idle() (all []outage.Outage) {
 	busyUntil := -bench.Never
 	for i := 1; i < len(st.requests); i++ {
@@ -180,7 +184,8 @@ func (st *requestStream) latencyAround(o outage.Outage) (longest time.Duration) 
 	return longest
 }
 
-// trimmed returns a period without the times at its ends in which no request failed or waited.
+// trimmed returns a period without the times at its ends in which no request failed or waited. An outage of the workload
+// thus begins with the first request that it affects.
 func (st *requestStream) trimmed(o outage.Outage, spacing time.Duration) outage.Outage {
 	witnesses := st.witnesses(o)
 	if len(witnesses) == 0 {

@@ -48,7 +48,8 @@ const chanceOfFalseOutage = 1e-9
 func (st *requestStream) excludesChance(o outage.Outage) bool {
 	witnesses := st.witnesses(o)
 	waiting := func(r request) bool { return r.latency() > st.maxLatency }
-	if st.closed && count(witnesses, waiting) > 1 { // the wait of one request says nothing about the service
+	// A closed loop sends nothing while it waits, so two waiting sessions are enough. One says nothing about the service.
+	if st.closed && count(witnesses, waiting) > 1 {
 		return true
 	}
 	// If most requests around the period are slow too, only the longest waits in it stand out.

@@ -11,7 +11,8 @@ import (
 
 // Probes use keys of their own, so they pass while the workload waits for a lock, for a conflicting command or in a
 // queue. The workload's requests are therefore further streams of the meter. Their outages complete those of the
-// probes, whose values stay as they are wherever both agree.
+// probes, whose values stay as they are wherever both agree. The results by shard and by node are those of the probes
+// alone.
 
 // addWorkload adds what only the workload saw to the outages of the cluster, of reads and of writes.
 func (t *trial) addWorkload(p *Probes) {
@@ -39,7 +40,8 @@ func (t *trial) addWorkload(p *Probes) {
 		own := t.outagesOf(kind.requests, p, kind.shards)
 		t.markProbesOnly(kind.requests, kind.shards)
 		addToShards(kind.shards, slices.Concat(own, full))
-		if t.Kind().ElectsHolder() { // an application without a working holder is down, although others can read
+		// An application without a working holder is down. Others can still read, so this full outage is no read outage.
+		if t.Kind().ElectsHolder() {
 			addToShards(p.cluster, own)
 		}
 	}
@@ -88,9 +90,11 @@ func (t *trial) outagesOf(st *requestStream, p *Probes, probed []outages) (all [
 		if !recurringErrors {
 			o.floor = max(o.floor, observed.Floor)
 		}
+		// Aborts must go on for three times as long as contention alone had kept all transactions from committing.
 		if slices.ContainsFunc(o.witnesses, func(r request) bool { return r.aborted }) {
 			o.floor = max(o.floor, observed.Floor, starvation)
 		}
+		// If all witnesses succeeded in the end, the pause may only be one between two batches of responses.
 		if onlyWaited := !slices.ContainsFunc(o.witnesses, func(r request) bool { return !r.committed() }); onlyWaited {
 			o.floor = max(o.floor, outage.Factor*t.batchInterval(st, &o))
 		}
