@@ -206,7 +206,7 @@ func TestLostUpdatesAreCounted(t *testing.T) {
 func TestFailoverLosses(t *testing.T) {
 	const period = 10 * time.Millisecond
 	in := Input{
-		Facts: results.Facts{Host: results.Endpoints, Nodes: []string{"n1"}, Duration: 30 * time.Second, Probe: period, Probing: true, Once: true, MinOutage: 10 * period},
+		Facts: results.Facts{Host: results.Endpoints, Nodes: []string{"n1"}, Duration: 30 * time.Second, Probe: period, Probing: true, Once: true, Kind: results.WatchKind, MinOutage: 10 * period},
 		Events: []bench.Event{
 			{At: -time.Second, Node: "n1", Kind: bench.EventLeader, Term: 1},
 			{At: 5500 * time.Millisecond, Node: "n1", Kind: bench.EventLeader, Term: 2},

@@ -10,6 +10,7 @@ import (
 	"nines/analysis/internal/recordtest"
 	"nines/analysis/internal/validity"
 	"nines/bench"
+	"nines/results"
 )
 
 // batched returns a trial whose only node responds at multiples of an interval.
@@ -77,6 +78,7 @@ func TestMinOutage(t *testing.T) {
 		in.Samples[i].Kind = bench.Read
 	}
 	in.Faults = []bench.Interval{{Fault: "mark", Start: 2 * time.Second, HealFrom: 2 * time.Second, End: 2 * time.Second}}
+	in.Facts.Kind = results.WatchKind
 	in.Facts.MinOutage = 400 * msec
 	s := Analyze(in, Options{})
 	if g := s.Gaps; g.Count != 2 || g.Total != 1500 || g.Threshold != 400 || g.Shorter != 2 || g.ShorterTotal != 140 {

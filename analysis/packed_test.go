@@ -25,6 +25,7 @@ func randomWatch(seed uint64) Input {
 	f.Probe = 3 * step
 	f.Probing = true
 	f.Once = seed%5 == 3
+	f.Kind = results.WatchKind
 	f.MinOutage = 10 * step
 	f.Away = []results.Away{{From: time.Second, To: 2 * time.Second}}
 	f.Guarantees.Reads = []string{"linearizable", "local"}[seed%2]

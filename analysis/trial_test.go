@@ -223,7 +223,7 @@ func TestLongLog(t *testing.T) {
 	dir := recordtest.Store(t, Input{Samples: requests, Facts: results.Facts{
 		Schema: results.Schema, Trial: "log-1", System: "log", Repeat: 1,
 		Nodes: []string{"all"}, Duration: n * step, Deadline: 100 * time.Millisecond,
-		Guarantees: results.Guarantees{Reads: "unchecked"}, Elsewhere: &results.Elsewhere{Log: &results.RequestLog{}},
+		Guarantees: results.Guarantees{Reads: "unchecked"}, Kind: results.ImportKind, Elsewhere: &results.Elsewhere{Log: &results.RequestLog{}},
 	}})
 	in, err := LoadThinned(dir, Thinning{Whole: 1, Load: 500}, nil)
 	if err != nil || len(in.Samples) > 1000 {

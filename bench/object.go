@@ -16,15 +16,12 @@ const (
 	Ranges    Object = "ranges"    // registers that are also read by range scans
 	Messages  Object = "messages"  // one queue or stream of a broker, which the probes use too
 	Election  Object = "election"  // a register that only the elected holder of a lock may write
-	// Watches are registers whose changes one watcher on each node receives. The Result of a successful Write is its
-	// revision, which is its position in the server's order, or 0 if that is unknown. A watcher is one session, whose
-	// samples have the class Delivery and increasing times:
+	// Watches are registers whose changes one watcher on each node receives. Each change has a [Revision]. A watcher is
+	// one session, whose samples have the class Delivery and increasing times:
 	//
-	//   - A Receive is an event: Key, the value in Result, and its revision in Arg. The server has no further event
-	//     up to the revision in Expect.
-	//   - A Watch has the number of watched keys in Key. If it is OK, a stream has started, and Expect is the revision
-	//     at which the watcher has read the state, or 0. If it is Rejected, the server has compacted the changes before
-	//     the revision in Arg. Otherwise the stream has failed, or could not be started.
+	//   - A Receive is an event. It has the Key and, in Result, the value of a change.
+	//   - A Watch that is OK starts a stream. If it is Rejected, the server has compacted changes that the watcher
+	//     lacks. Otherwise the stream has failed, or could not be started.
 	Watches Object = "watches"
 )
 

@@ -73,7 +73,7 @@ type Op struct {
 type Reply struct {
 	// Value is the ID of the key's value before the operation: the result of a Read, or the value that a
 	// CAS compared. A CAS swapped if and only if Value equals Expect. A Write leaves Value 0, except
-	// on [Watches] and in an [Election]. IdleValue means that the key is absent.
+	// on [Watches] and in an [Election], where it is the [Revision]. IdleValue means that the key is absent.
 	Value uint64
 	Txn   *TxnReply // set only for Transact
 }

@@ -70,7 +70,8 @@ func (c Class) String() string {
 }
 
 // A Sample is the record of one operation. It contains no pointers, so the garbage collector does not
-// scan the millions that a trial produces.
+// scan the millions that a trial produces. Some workloads keep other things than keys and values in its fields. Each of
+// those has an accessor, such as [Sample.TxnID], [Sample.Revision] and [Sample.Token].
 type Sample struct {
 	Due  time.Duration // scheduled send time
 	Sent time.Duration // when a session took the operation; Never if dropped
@@ -78,7 +79,7 @@ type Sample struct {
 
 	Session uint64 // ID of the session that performed the operation; 0 if dropped
 	Key     uint64
-	Arg     uint64 // Op.Arg; for Transact, the ID of the transaction's TxnRecord
+	Arg     uint64 // Op.Arg: the ID of the value to write
 	Expect  uint64 // Op.Expect: the ID of the value that a CAS replaces
 	Result  uint64 // Reply.Value; meaningful only if Outcome is OK, and otherwise holds the code of [Sample.Reason]
 

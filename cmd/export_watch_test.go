@@ -16,7 +16,7 @@ func TestExportOfAWatchSaysHowEachRequestCounts(t *testing.T) {
 	const period = 10 * time.Millisecond
 	facts := results.Facts{
 		Schema: results.Schema, Trial: "watch", System: "service", Host: results.Endpoints, Nodes: []string{"n1"},
-		Duration: 100 * period, Deadline: time.Second, Abandon: time.Second, Probe: period, Probing: true, MinOutage: 10 * period,
+		Duration: 100 * period, Deadline: time.Second, Abandon: time.Second, Probe: period, Probing: true, Kind: results.WatchKind, MinOutage: 10 * period,
 		Away: []results.Away{{From: 70 * period, To: 71 * period}},
 	}
 	samples := make([]bench.Sample, 100)

@@ -66,7 +66,7 @@ func (w longWatch) write(dir string, length time.Duration) (trial string, err er
 		Trial: "store", System: "store", Repeat: 1, Host: results.Endpoints, Nodes: w.nodes, Started: time.Unix(1e9, 0),
 		Duration: length, Probe: longWatchStep * time.Duration(len(w.nodes)), Probing: true, Once: w.once, Uncounted: true,
 		Offered: uint64(length / longWatchStep), Arrivals: "constant", Rate: 100, Workload: "probes",
-		MinOutage: 100 * time.Millisecond, Deadline: 10 * time.Second, Abandon: 10 * time.Second,
+		Kind: results.WatchKind, MinOutage: 100 * time.Millisecond, Deadline: 10 * time.Second, Abandon: 10 * time.Second,
 		SLOTarget: 0.95, SLOBin: 100 * time.Millisecond, Guarantees: results.Guarantees{Reads: w.reads, Durability: "fsync"},
 	}
 	run, err := results.Create(dir, results.Manifest{Name: "watch store", Started: f.Started})

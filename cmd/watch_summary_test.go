@@ -23,7 +23,7 @@ func TestSummaryShowsRecordedFacts(t *testing.T) {
 	summary := func(change func(*results.Facts)) string {
 		facts := results.Facts{
 			Trial: "service", System: "service", Repeat: 1, Host: results.Endpoints, Nodes: []string{"n1"},
-			Duration: length, Probe: period, Probing: true, MinOutage: 100 * time.Millisecond, Deadline: time.Second, Abandon: time.Second,
+			Duration: length, Probe: period, Probing: true, Kind: results.WatchKind, MinOutage: 100 * time.Millisecond, Deadline: time.Second, Abandon: time.Second,
 			Arrivals: "constant", Rate: 100, Workload: "probes", Offered: uint64(len(probes)), SLOTarget: 0.95, SLOBin: 100 * time.Millisecond,
 			Guarantees: results.Guarantees{Reads: "none", Durability: "none"},
 		}

@@ -59,13 +59,6 @@ func TestRulesDetectViolations(t *testing.T) {
 		{"slice of a fault", faultTextReaders, "a/a.go", "package a\n\nvar kind = v.Fault[:4]", "slicing"},
 		{"list of faults", faultTextReaders, "a/a.go", "package a\n\nvar s = strings.Join(faults, ` + `)", ""},
 		{"the reader of faults", faultTextReaders, "results/measure/faultexpr/a.go", "package a\n\nvar p = strings.Split(fault, ` + `)", ""},
-
-		{"guess of a watch", kindGuesses, "a/a.go", "package a\n\nvar w = t.Facts.MinOutage > 0", "a/a.go:3: MinOutage"},
-		{"minimum as a length", kindGuesses, "a/a.go", "package a\n\nvar short = gap < f.MinOutage", ""},
-		{"guess of an existing cluster", kindGuesses, "a/a.go", "package a\n\nvar e = f.Host != results.Endpoints", "Host"},
-		{"guess of an import", kindGuesses, "a/a.go", "package a\n\nfunc g() bool { return f.Elsewhere != nil }", "Elsewhere"},
-		{"guard of a field", kindGuesses, "a/a.go", "package a\n\nfunc g() bool { return f.Elsewhere != nil && f.Elsewhere.Final }", ""},
-		{"decision of the kind", kindGuesses, "results/trialkind.go", "package a\n\nvar w = f.MinOutage > 0", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			ps, err := parse(fstest.MapFS{c.file: {Data: []byte(c.src)}})

@@ -23,7 +23,7 @@ func TestLongSequenceHasItsShortName(t *testing.T) {
 
 // A reader must be able to look up both the words of a message and the name in a file.
 func TestManualHasBothNames(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/validity.md")
+	page, err := os.ReadFile("../docs/validity.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,6 +24,7 @@ const FactsSchema = 2
 type Facts struct {
 	Schema     int               `json:"schema"`
 	Trial      string            `json:"trial"`  // name of the trial's directory, unique within the run
+	Kind       Kind              `json:"kind"`   // what recorded the trial; empty means [RunKind]
 	System     string            `json:"system"` // label, unique among the scenario's systems
 	Adapter    string            `json:"adapter"`
 	Settings   map[string]string `json:"settings,omitempty"`    // the system's effective settings
@@ -165,7 +166,7 @@ type Facts struct {
 	// Stalls are the periods in which a watch was late with its probes or was reconnecting. Earlier releases
 	// also listed chance runs of failures. They are sorted and disjoint. A gap that they explain is not an outage.
 	Stalls []Away `json:"stalls,omitempty"`
-	// MinOutage is the length of the shortest outage that a watch counts (--least). If it is 0,
+	// MinOutage is the length of the shortest outage that a watch counts (--least). For other kinds of trial,
 	// the threshold is derived from the time before the first fault.
 	MinOutage time.Duration `json:"min_outage_ns,omitempty"`
 	// RateLimit is the --rate of a watch, which its probes share with its other requests. It is 0 if none was given.
@@ -191,7 +192,7 @@ type Facts struct {
 
 	Regression *Regression `json:"regression,omitempty"` // set if the scenario is a regression test
 
-	Elsewhere *Elsewhere `json:"elsewhere,omitempty"` // set if this is an imported history rather than a trial
+	Elsewhere *Elsewhere `json:"elsewhere,omitempty"` // set for [ImportKind]
 
 	// Expect and Planted are set only in a control trial, which tests the consistency checkers.
 	Expect  string `json:"expect,omitempty"`  // the required verdict: illegal or ok

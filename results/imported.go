@@ -20,11 +20,11 @@ type Elsewhere struct {
 	Notes      []string      `json:"notes,omitempty"`       // what had to be inferred
 	Names      *bench.Names  `json:"names,omitempty"`       // the file's names for keys, values and sessions; a summary keeps only the clock
 
-	// Labels are the names under which a request log groups its requests, such as URLs. The Key of a sample is
-	// the position of its label, from 1. A request without a label has the name "".
+	// Labels are the names under which a request log groups its requests, such as URLs. [bench.Sample.Label]
+	// refers to them. A request without a label has the name "".
 	Labels []string `json:"labels,omitempty"`
 	// Guessed names the methods or labels of which it is not known whether they read or write. "" stands for the
-	// requests that have neither. The Expect of a sample is its position in this list, from 1, or 0.
+	// requests that have neither. [bench.Sample.Guess] refers to them.
 	Guessed []string `json:"guessed,omitempty"`
 }
 

@@ -29,7 +29,20 @@ func ReadFacts(dir string) (Facts, error) {
 		f.inferFromNames()
 		f.inferFromRun(dir)
 	}
+	f.Kind = cmp.Or(f.Kind, f.inferredKind())
 	return f, nil
+}
+
+// inferredKind returns the kind of a trial that recorded none. A watch that predates MinOutage counts as a run on an
+// existing cluster, because its outages need a threshold that is derived.
+func (f *Facts) inferredKind() Kind {
+	switch {
+	case f.Elsewhere != nil:
+		return ImportKind
+	case f.MinOutage > 0:
+		return WatchKind
+	}
+	return RunKind
 }
 
 // inferFromNames fills in what schema 1 stated only in a message or a name.

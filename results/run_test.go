@@ -110,7 +110,7 @@ func TestTrialLifecycle(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	facts.Schema, facts.Trial = FactsSchema, "etcdraft-1"
+	facts.Schema, facts.Trial, facts.Kind = FactsSchema, "etcdraft-1", RunKind
 	manifest := run.Manifest()
 	facts.Machine = manifest.Machine.OfTrial()
 	if !reflect.DeepEqual(rec, Record{facts, faults, events}) {

@@ -69,6 +69,7 @@ func (t *Trial) Dir() string { return t.dir }
 // the manifest may not say so.
 func (t *Trial) Finish(facts Facts, faults []bench.Interval, events []bench.Event) (dir string, err error) {
 	facts.Schema, facts.Trial = FactsSchema, t.entry.Trial
+	facts.Kind = cmp.Or(facts.Kind, RunKind)
 	facts.Shared = cmp.Or(facts.Shared, t.shared)
 	facts.Machine = cmp.Or(facts.Machine, t.run.trialMachine())
 	dir = filepath.Join(t.run.dir, TrialsDir, t.entry.Trial)

@@ -4,12 +4,19 @@ import (
 	"nines/bench"
 )
 
-// This file decides what kind of trial a [Facts] describes, and what follows from that.
-//
-// The files have no field for the kind, so it is inferred, and only here. Callers ask the question that they
-// mean. A new kind of trial then has to answer each question once, instead of at every place that asks it.
+// Kind is what recorded a trial.
+type Kind string
 
-// TrialKind is the kind of a trial. The zero value is a run on nodes that nines started.
+// The kinds.
+const (
+	RunKind    Kind = "run"    // nines run or a Go program generated the load
+	WatchKind  Kind = "watch"  // nines watch probed an existing cluster
+	ImportKind Kind = "import" // another tool recorded the history or request log that Facts.Elsewhere describes
+)
+
+// TrialKind says what follows from the [Kind] of a trial, its host and its workload. Callers ask the question that they
+// mean. A new kind of trial then has to answer each question once, instead of at every place that asks it.
+// The zero value is a run on nodes that nines started.
 type TrialKind struct {
 	watch       bool // nines watch recorded it
 	existing    bool // it ran on the endpoints host, as every recorded watch does
@@ -27,11 +34,10 @@ type TrialKind struct {
 }
 
 // KindOf returns the kind of a trial. Each trait follows from one field, whose zero value means an ordinary run. So
-// results that predate a field, and Facts that a program fills only in part, have just the traits that they state.
-// In particular, a watch that predates MinOutage counts as a run on an existing cluster.
+// Facts that a program fills only in part have just the traits that they state.
 func KindOf(f *Facts) TrialKind {
 	k := TrialKind{
-		watch:      f.MinOutage > 0,
+		watch:      f.Kind == WatchKind,
 		existing:   f.Host == Endpoints,
 		sandboxed:  f.Host == "sandbox",
 		inProcess:  f.Host == "inproc",
@@ -42,7 +48,7 @@ func KindOf(f *Facts) TrialKind {
 		routed:     f.Route != "",
 		watchers:   f.Object == bench.Watches,
 	}
-	if e := f.Elsewhere; e != nil {
+	if e := f.Elsewhere; f.Kind == ImportKind && e != nil {
 		k.imported = true
 		k.untimed = e.Untimed
 		k.unscheduled = !e.Due
@@ -119,7 +125,7 @@ func (k TrialKind) ElectsHolder() bool { return k.election }
 // node, whichever its sample names.
 func (k TrialKind) LackedHolder(s *bench.Sample) bool {
 	guarded := k.election && s.Class == bench.Main && s.Kind == bench.Write
-	return guarded && s.Expect == 0 && s.Outcome == bench.Rejected
+	return guarded && !s.IsGuarded() && s.Outcome == bench.Rejected
 }
 
 // LoadChoosesNodes reports whether each request of the workload went to the node that the load chose for it. A route

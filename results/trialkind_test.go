@@ -1,6 +1,8 @@
 package results
 
 import (
+	"fmt"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -46,18 +48,38 @@ func TestAnswers(t *testing.T) {
 		{"existing cluster", Facts{Host: Endpoints}, run + "OnExistingCluster"},
 		{"probes of an existing cluster", Facts{Host: Endpoints, Probing: true},
 			run + "OnExistingCluster OnlyProbesService OnlyObserves"},
-		{"watch", Facts{Host: Endpoints, MinOutage: time.Second, Probing: true},
+		{"watch", Facts{Host: Endpoints, Kind: WatchKind, MinOutage: time.Second, Probing: true},
 			watch + "OnExistingCluster OnlyProbesService"},
-		{"watch with load", Facts{Host: Endpoints, MinOutage: time.Second}, watch + "OnExistingCluster"},
-		{"run with only the minimum of a watch", Facts{MinOutage: time.Second}, watch + "StartedCluster"},
-		{"history", Facts{Elsewhere: &Elsewhere{}}, imported + "HasTimes OutagesFromWorkload"},
-		{"history without times", Facts{Elsewhere: &Elsewhere{Untimed: true}}, imported + "OutagesFromWorkload"},
-		{"exported trial", Facts{Probe: time.Second, Elsewhere: &Elsewhere{Due: true}},
+		{"watch with load", Facts{Host: Endpoints, Kind: WatchKind, MinOutage: time.Second}, watch + "OnExistingCluster"},
+		{"run with the minimum of a watch", Facts{MinOutage: time.Second}, run + "StartedCluster"},
+		{"history", Facts{Kind: ImportKind, Elsewhere: &Elsewhere{}}, imported + "HasTimes OutagesFromWorkload"},
+		{"history without times", Facts{Kind: ImportKind, Elsewhere: &Elsewhere{Untimed: true}}, imported + "OutagesFromWorkload"},
+		{"exported trial", Facts{Probe: time.Second, Kind: ImportKind, Elsewhere: &Elsewhere{Due: true}},
 			imported + "HasTimes HasScheduledTimes"},
 	} {
 		want := slices.Sorted(strings.FieldsSeq(c.want))
 		if got := affirmed(KindOf(&c.facts)); !slices.Equal(got, want) {
 			t.Errorf("%s:\n got %v\nwant %v", c.name, got, want)
+		}
+	}
+}
+
+func TestKindOfOlderRecordsIsInferred(t *testing.T) {
+	for fields, want := range map[string]Kind{
+		`"host": "inproc"`:                        RunKind,
+		`"host": "endpoints", "probing": true`:    RunKind,
+		`"host": "endpoints", "min_outage_ns": 1`: WatchKind,
+		`"elsewhere": {}`:                         ImportKind,
+		`"kind": "run", "min_outage_ns": 1`:       RunKind,
+	} {
+		for schema := 1; schema <= FactsSchema; schema++ {
+			dir := t.TempDir()
+			if err := WriteBytes(filepath.Join(dir, FactsFile), fmt.Appendf(nil, `{"schema": %d, %s}`, schema, fields)); err != nil {
+				t.Fatal(err)
+			}
+			if f, err := ReadFacts(dir); err != nil || f.Kind != want {
+				t.Errorf("schema %d with %s: got %q and %v, want %q", schema, fields, f.Kind, err, want)
+			}
 		}
 	}
 }

@@ -27,7 +27,7 @@ func Balances(samples []bench.Sample, records []bench.TxnRecord, opts linear.Opt
 	partial := ""
 	for i := range samples {
 		s := &samples[i]
-		rec := byID[s.Arg]
+		rec := byID[s.TxnID()]
 		if s.Kind != bench.Transact || s.Outcome != bench.OK || rec == nil || rec.Reply == nil {
 			continue
 		}

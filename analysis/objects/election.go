@@ -16,7 +16,7 @@ func SingleHolder(samples []bench.Sample, opts linear.Options) linear.Result {
 	h := &history{samples: samples, Options: opts}
 	ends := map[int32]time.Duration{}
 	for _, p := range bench.Beliefs(samples) {
-		h.ops = append(h.ops, op{sample: int32(p.Campaign), kind: bench.Campaign, arg: p.Token, sent: samples[p.Campaign].Sent, done: p.From})
+		h.ops = append(h.ops, op{sample: int32(p.Campaign), kind: bench.Campaign, arg: uint64(p.Token), sent: samples[p.Campaign].Sent, done: p.From})
 		ends[int32(p.Campaign)] = p.To
 	}
 	t := h.checkKeys("locks", func(ops []op) (*violation, string) {
@@ -40,14 +40,13 @@ func GuardedWrites(samples []bench.Sample, opts linear.Options) linear.Result {
 	accepted := 0
 	for i := range samples {
 		s := &samples[i]
-		o := op{sample: int32(i), kind: s.Kind, arg: s.Arg, sent: s.Sent, done: s.Done}
+		o := op{sample: int32(i), kind: s.Kind, arg: uint64(s.Token()), sent: s.Sent, done: s.Done}
 		switch {
 		case s.Outcome != bench.OK:
 		case s.Kind == bench.Campaign:
 			h.ops = append(h.ops, o)
-		case s.Kind == bench.Write && s.Expect != 0:
-			o.arg = s.Expect
-			o.found.Value = s.Result
+		case s.IsGuarded():
+			o.found.Value = uint64(s.Revision())
 			h.ops = append(h.ops, o)
 			accepted++
 		}

@@ -66,10 +66,10 @@ func newHistory(samples []bench.Sample, records []bench.TxnRecord, opts linear.O
 		o.found.Value = s.Result
 		steps := 1
 		if s.Kind == bench.Transact {
-			if why := o.join(s, byID[s.Arg]); why != "" {
+			if why := o.join(s, byID[s.TxnID()]); why != "" {
 				return nil, why
 			}
-			steps = len(byID[s.Arg].Txn.Micros)
+			steps = len(byID[s.TxnID()].Txn.Micros)
 		}
 		switch {
 		case s.Outcome == bench.Unknown:
@@ -82,7 +82,7 @@ func newHistory(samples []bench.Sample, records []bench.TxnRecord, opts linear.O
 		}
 		for n := 1; n < steps; n++ { // each pop of an unanswered drain may have removed an element
 			if o.answered() {
-				o.found, sort = byID[s.Arg].Reply.Found[n], slices.SortStableFunc
+				o.found, sort = byID[s.TxnID()].Reply.Found[n], slices.SortStableFunc
 			}
 			h.ops = append(h.ops, o)
 		}
@@ -101,7 +101,7 @@ func drains(t *bench.Txn) bool {
 // join fills in the operation from its transaction's record.
 func (o *op) join(s *bench.Sample, r *bench.TxnRecord) (why string) {
 	if r == nil {
-		return fmt.Sprintf("transaction %d has no record with exactly one micro-operation", s.Arg)
+		return fmt.Sprintf("transaction %d has no record with exactly one micro-operation", s.TxnID())
 	}
 	m := &r.Txn.Micros[0]
 	o.kind, o.key, o.arg = m.Kind, m.Key, m.Arg
@@ -110,7 +110,7 @@ func (o *op) join(s *bench.Sample, r *bench.TxnRecord) (why string) {
 	case r.Reply == nil && m.Kind == bench.Add:
 		o.noResult = true
 	case r.Reply == nil || len(r.Reply.Found) != len(r.Txn.Micros):
-		return fmt.Sprintf("the record of transaction %d has no result", s.Arg)
+		return fmt.Sprintf("the record of transaction %d has no result", s.TxnID())
 	default:
 		o.found = r.Reply.Found[0]
 	}

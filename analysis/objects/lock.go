@@ -127,7 +127,7 @@ func firstBelowHighest(ops []op, stale func(o, highest *op) bool) (highest, firs
 func (h *history) token(o *op) string {
 	s := &h.samples[o.sample]
 	if o.kind == bench.Campaign {
-		return fmt.Sprintf("%s with the token %d", bench.ContenderName(s.User), o.arg)
+		return fmt.Sprintf("%s with the token %d", bench.ContenderName(s.Contender()), o.arg)
 	}
 	who := ""
 	if h.Names == nil || h.Names.Wire != nil { // an imported history may have no users

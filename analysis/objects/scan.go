@@ -117,14 +117,14 @@ func (s *scans) addReads(records []bench.TxnRecord) (why string) {
 		}
 		l := rangeRead{sample: int32(i), from: x.Key, n: 1, one: true, sent: x.Sent, done: x.Done}
 		_, inserted := s.keys[x.Key]
-		switch r := byID[x.Arg]; {
+		switch r := byID[x.TxnID()]; {
 		case x.Kind == bench.Read && inserted && x.Result != bench.IdleValue:
 			l.ids = []uint64{x.Result}
 		case x.Kind == bench.Read && inserted:
 		case x.Kind != bench.Transact:
 			continue
 		case r == nil || r.Txn == nil || r.Reply == nil || len(r.Txn.Micros) != 1 || len(r.Reply.Found) != 1:
-			return fmt.Sprintf("transaction %d has no record of a scan and its result", x.Arg)
+			return fmt.Sprintf("transaction %d has no record of a scan and its result", x.TxnID())
 		default:
 			l.one, l.n, l.ids = false, int(r.Txn.Micros[0].Arg), r.Reply.Found[0].List
 		}
@@ -225,9 +225,10 @@ func (s *scans) cycles() txn.Result {
 	var from []int
 	add := func(sample int32, done time.Duration, micros []bench.Micro, found []bench.Found) {
 		x := s.samples[sample]
-		x.Kind, x.Arg, x.Outcome, x.Done = bench.Transact, uint64(len(records)+1), bench.OK, done
+		x.Kind, x.Outcome, x.Done = bench.Transact, bench.OK, done
+		x.SetTxnID(uint64(len(records) + 1))
 		samples, from = append(samples, x), append(from, int(sample))
-		records = append(records, bench.TxnRecord{ID: x.Arg, Txn: &bench.Txn{Micros: micros}, Reply: &bench.TxnReply{Found: found}})
+		records = append(records, bench.TxnRecord{ID: x.TxnID(), Txn: &bench.Txn{Micros: micros}, Reply: &bench.TxnReply{Found: found}})
 	}
 	doubtful := map[uint64]bool{}
 	for i := range s.reads {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/analysis/compare"
+	"nines/results"
 )
 
 // documentsOf returns the forms of a comparison that are read away from the terminal.
@@ -87,6 +88,7 @@ func TestVerdictIsExplainedIfItsIntervalDisagrees(t *testing.T) {
 func TestWatchesGetNoAdviceToRepeat(t *testing.T) {
 	watched := func(dir string) compare.Run {
 		run := syntheticRun(dir, 1, 1)
+		run.Trials[0].Summary.Facts.Kind = results.WatchKind
 		run.Trials[0].Summary.Facts.MinOutage = time.Second
 		return run
 	}

@@ -23,7 +23,7 @@ const msec = time.Millisecond
 func watched(length time.Duration, serve func(*bench.Sample), annotations ...time.Duration) analysis.Input {
 	in := analysis.Input{Facts: results.Facts{
 		Trial: "db-1", System: "db", Repeat: 1, Host: results.Endpoints, Nodes: []string{"n1"}, Arrivals: "constant", Rate: 100, Uncounted: true,
-		Duration: length, Deadline: 10 * time.Second, Abandon: 10 * time.Second, Probe: 10 * msec, Probing: true, MinOutage: 100 * msec,
+		Duration: length, Deadline: 10 * time.Second, Abandon: 10 * time.Second, Probe: 10 * msec, Probing: true, Kind: results.WatchKind, MinOutage: 100 * msec,
 		Guarantees: results.Guarantees{Reads: "none", Survives: results.DurableNever},
 	}}
 	for due := time.Duration(0); due < length; due += 10 * msec {
@@ -53,7 +53,7 @@ func withLoad(in analysis.Input) analysis.Input {
 
 // asRun turns a watch into a run against the same endpoint.
 func asRun(in analysis.Input) analysis.Input {
-	in.Facts.MinOutage = 0
+	in.Facts.Kind, in.Facts.MinOutage = results.RunKind, 0
 	return in
 }
 

@@ -71,6 +71,7 @@ func TestWatchOfShardsNamesOnlyDeadNodes(t *testing.T) {
 	for _, routed := range []bool{true, false} {
 		in := recordtest.TwoFailovers(recordtest.Cluster{Shards: 3, Routed: routed})
 		in.Facts.Host = results.Endpoints
+		in.Facts.Kind = results.WatchKind
 		in.Facts.MinOutage = 100 * time.Millisecond
 		in.Faults = nil
 		var down []string

@@ -233,6 +233,7 @@ func TestDowntimeWithoutProbesIsNotZero(t *testing.T) {
 
 func TestAnalysedHistory(t *testing.T) {
 	all := plottest.OneSample()
+	all[0].Facts.Kind = results.ImportKind
 	all[0].Facts.Elsewhere = &results.Elsewhere{File: "history.edn", Untimed: true}
 	got := summaryOf(t, all, View{})
 	golden.Open(t).Check(t, "summary", got)
@@ -300,6 +301,7 @@ func TestOtherSummaries(t *testing.T) {
 func TestWatchSaysWhatIsNotCounted(t *testing.T) {
 	all := quickstart()[1:2]
 	s := &all[0]
+	s.Facts.Kind = results.WatchKind
 	s.Facts.MinOutage, s.Gaps.Shorter, s.Gaps.ShorterTotal = 100*time.Millisecond, 7, 489
 	s.Facts.Away = []results.Away{{From: time.Second, To: 3 * time.Second}, {From: 2 * time.Second, To: 4500 * time.Millisecond}}
 	got := summaryOf(t, all, View{})

@@ -87,6 +87,7 @@ func (v service) measure(closed bool, stalls []record.Period, kind func(*analysi
 func asRun(*analysis.Input) {}
 
 func asWatch(in *analysis.Input) {
+	in.Facts.Kind = results.WatchKind
 	in.Facts.MinOutage = 100 * ms
 	in.Facts.Deadline = time.Second
 	in.Faults = nil
@@ -100,6 +101,7 @@ func asLog(in *analysis.Input) {
 	in.Faults = nil
 	in.Facts.Probe = 0
 	in.Facts.Arrivals = ""
+	in.Facts.Kind = results.ImportKind
 	in.Facts.Elsewhere = &results.Elsewhere{Log: &results.RequestLog{}}
 }
 

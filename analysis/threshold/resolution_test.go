@@ -23,7 +23,7 @@ func checkWatch(t *testing.T, nodes int, rate float64, least, bound time.Duratio
 		t.Fatal(err)
 	}
 	period := time.Duration(float64(nodes) * float64(time.Second) / (leastShare * rate))
-	f := results.Facts{Nodes: make([]string, nodes), Probe: period, RateLimit: rate, MinOutage: least}
+	f := results.Facts{Nodes: make([]string, nodes), Probe: period, RateLimit: rate, Kind: results.WatchKind, MinOutage: least}
 	return c.checkResolution([]PlannedTrial{{Facts: f}})
 }
 
@@ -74,6 +74,7 @@ func TestAdviceOnResolutionWorks(t *testing.T) {
 func TestBoundBelowTheFloorOfALimitedWatch(t *testing.T) {
 	watch := func(down ...record.Period) record.Input {
 		in := recordtest.Cluster{Shards: 1, Routed: true, Duration: 10 * time.Second, Down: map[int][]record.Period{0: down}}.Input()
+		in.Facts.Kind = results.WatchKind
 		in.Facts.MinOutage = time.Millisecond
 		in.Facts.RateLimit = probeRate(&in.Facts) / leastShare
 		return in

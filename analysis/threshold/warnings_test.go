@@ -12,7 +12,7 @@ import (
 
 func TestLikelyMistakesArePointedOut(t *testing.T) {
 	messages := golden.Open(t)
-	facts := results.Facts{System: "a", Duration: time.Minute, Rate: 100, Probe: 100 * time.Millisecond, MinOutage: time.Second, Nodes: []string{"n1"}}
+	facts := results.Facts{System: "a", Duration: time.Minute, Rate: 100, Probe: 100 * time.Millisecond, Kind: results.WatchKind, MinOutage: time.Second, Nodes: []string{"n1"}}
 	trials := []PlannedTrial{{Facts: facts, Faults: []string{"kill(leader)"}, Injections: 9}}
 	for text, mistaken := range map[string]bool{
 		"gap_max < 5s":                     false,

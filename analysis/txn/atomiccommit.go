@@ -81,12 +81,12 @@ func OneFate(samples []bench.Sample, events []bench.Event, opts Options) Result 
 		if r.Verdict != OK || s.Kind == bench.Read {
 			continue
 		}
-		switch f := fates[s.Arg]; {
+		switch f := fates[s.TxnID()]; {
 		case f == nil:
 		case s.Outcome == bench.OK && f.aborted != nil && (f.aborted.Term == 0 || s.Done < f.aborted.At): // a retry cannot commit while the aborted attempt holds its locks
-			r = split(samples, s.Arg, opts, "was acknowledged to its client, but aborted by "+f.aborted.Node, f.aborted)
+			r = split(samples, s.TxnID(), opts, "was acknowledged to its client, but aborted by "+f.aborted.Node, f.aborted)
 		case s.Outcome == bench.Rejected && f.committed != nil:
-			r = split(samples, s.Arg, opts, "was reported to its client as rejected, but committed by "+f.committed.Node, f.committed)
+			r = split(samples, s.TxnID(), opts, "was reported to its client as rejected, but committed by "+f.committed.Node, f.committed)
 		}
 	}
 	r.Txns = len(fates)
@@ -103,7 +103,7 @@ func split(samples []bench.Sample, id uint64, opts Options, why string, learnt .
 	a := Anomaly{Name: SplitFate, Why: fmt.Sprintf("transaction %d %s", id, why), Count: 1}
 	for i := range samples {
 		s := &samples[i]
-		if s.Kind == bench.Read || s.Arg != id {
+		if s.Kind == bench.Read || s.TxnID() != id {
 			continue
 		}
 		a.Why = fmt.Sprintf("transaction %d (%v, %s, %s) %s", id, s.Outcome, h.who(s), h.span(s), why)

@@ -118,12 +118,12 @@ func (h *history) join(records []bench.TxnRecord) (why string) {
 		if s.Kind != bench.Transact || s.Outcome == bench.Dropped {
 			continue
 		}
-		at := byID.find(s.Arg, 0)
+		at := byID.find(s.TxnID(), 0)
 		if at == none {
-			return fmt.Sprintf("transaction %d has no record of its micro-operations", s.Arg)
+			return fmt.Sprintf("transaction %d has no record of its micro-operations", s.TxnID())
 		}
 		if taken[at] {
-			return fmt.Sprintf("two transactions have the id %d", s.Arg)
+			return fmt.Sprintf("two transactions have the id %d", s.TxnID())
 		}
 		taken[at] = true
 		o := op{sample: int32(i), txn: records[at].Txn, sent: s.Sent, done: s.Done, outcome: s.Outcome}
@@ -131,10 +131,10 @@ func (h *history) join(records []bench.TxnRecord) (why string) {
 		case bench.OK:
 			r := records[at].Reply
 			if s.Done < s.Sent || s.Done == bench.Never {
-				return fmt.Sprintf("transaction %d was answered at %d ns but sent at %d ns", s.Arg, s.Done, s.Sent)
+				return fmt.Sprintf("transaction %d was answered at %d ns but sent at %d ns", s.TxnID(), s.Done, s.Sent)
 			}
 			if r == nil || len(r.Found) != len(o.txn.Micros) {
-				return fmt.Sprintf("the record of transaction %d does not have a result for each micro-operation", s.Arg)
+				return fmt.Sprintf("the record of transaction %d does not have a result for each micro-operation", s.TxnID())
 			}
 			o.found, o.happened = r.Found, true
 		case bench.Rejected:
@@ -162,7 +162,7 @@ func (h *history) useKeys(o *op) (why string) {
 		case bench.Pop:
 			u = asQueue
 		default:
-			return fmt.Sprintf("transaction %d has a micro-operation of the invalid kind %v", h.samples[o.sample].Arg, m.Kind)
+			return fmt.Sprintf("transaction %d has a micro-operation of the invalid kind %v", h.samples[o.sample].TxnID(), m.Kind)
 		}
 		n, fresh := h.keyOf.add(m.Key, 0)
 		if fresh {

@@ -30,7 +30,7 @@ func (j *jepsen) parseTransfer(s *bench.Sample, v *edn.Value) error {
 		{Kind: bench.Add, Key: j.keys.id(scalar(from)), Arg: -n},
 		{Kind: bench.Add, Key: j.keys.id(scalar(to)), Arg: n},
 	}}
-	s.Kind, s.Key, s.Arg = bench.Transact, t.Micros[0].Key, j.addTxn(t)
+	j.addTxn(s, t)
 	return nil
 }
 
@@ -54,7 +54,7 @@ func (j *jepsen) parseBalances(s *bench.Sample, v *edn.Value) error {
 		t.Micros = append(t.Micros, bench.Micro{Kind: bench.Read, Key: j.keys.id(scalar(&v.Items[i]))})
 		r.Found = append(r.Found, bench.Found{Value: n})
 	}
-	s.Kind, s.Key, s.Arg = bench.Transact, t.Micros[0].Key, j.addTxn(t)
+	j.addTxn(s, t)
 	j.txns[len(j.txns)-1].Reply = r
 	return nil
 }

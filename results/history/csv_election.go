@@ -8,8 +8,8 @@ import (
 	"nines/results"
 )
 
-// A history of an election has the rows campaign and resign, and further columns for the fencing tokens and the
-// revisions that [bench.Election] describes.
+// A history of an election has the rows campaign and resign, and further columns for [bench.Sample.Token] and
+// [bench.Sample.Revision].
 
 // isBelief reports whether a sample is a campaign or a resign. A contender records these itself, so they have no node.
 func isBelief(s *bench.Sample) bool { return s.Kind == bench.Campaign || s.Kind == bench.Resign }
@@ -25,27 +25,16 @@ func (r *row) needsNoNode(s *bench.Sample) bool {
 	return s.Outcome == bench.Dropped || isBelief(s) || lackedHolder
 }
 
-// tokenOf returns the field of a sample that holds its fencing token, or nil.
-func tokenOf(s *bench.Sample) *uint64 {
-	switch s.Kind {
-	case bench.Campaign, bench.Resign:
-		return &s.Arg
-	case bench.Write:
-		return &s.Expect
-	}
-	return nil
-}
-
 func appendToken(b []byte, s *bench.Sample) []byte {
-	if token := tokenOf(s); token != nil && *token != 0 {
-		return strconv.AppendUint(b, *token, 10)
+	if token := s.Token(); token != 0 {
+		return strconv.AppendUint(b, uint64(token), 10)
 	}
 	return b
 }
 
 // parseToken parses the column token, if the row belongs to an election.
 func (r *row) parseToken(s *bench.Sample) (ok bool) {
-	token, cell := tokenOf(s), r.cells[colToken]
+	cell := r.cells[colToken]
 	ofContender := isBelief(s)
 	guarded := s.Kind == bench.Write && r.object == bench.Election && len(cell) > 0
 	if !ofContender && !guarded {
@@ -57,8 +46,10 @@ func (r *row) parseToken(s *bench.Sample) (ok bool) {
 	if ofContender {
 		s.Class = bench.Contender
 	}
-	if *token, ok = parseUint(cell); !ok || *token == 0 {
+	token, ok := parseUint(cell)
+	if !ok || token == 0 {
 		return r.errorf(colToken, "%s is not a fencing token: want a number above 0 that increases with each election", table.Quote(cell))
 	}
+	s.SetToken(bench.Token(token))
 	return true
 }

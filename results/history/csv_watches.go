@@ -9,21 +9,12 @@ import (
 	"nines/results"
 )
 
-// A history of watches has the rows receive and watch, and two further columns for the revisions that
-// [bench.Watches] describes.
+// A history of watches has the rows receive and watch, and two further columns for [bench.Sample.Revision] and
+// [bench.Sample.Through].
 
-// revisionOf returns the field of a sample that one of these columns holds, or nil.
-func revisionOf(s *bench.Sample, column int) *uint64 {
-	ofWatcher := s.Kind == bench.Receive || s.Kind == bench.Watch
-	switch {
-	case ofWatcher && column == colThrough:
-		return &s.Expect
-	case ofWatcher:
-		return &s.Arg
-	case s.Kind == bench.Write && s.Outcome == bench.OK && column == colRevision:
-		return &s.Result
-	}
-	return nil
+// hasRevisionIn reports whether one of these columns applies to a sample.
+func hasRevisionIn(s *bench.Sample, column int) bool {
+	return s.OfWatcher() || column == colRevision && s.HasRevision()
 }
 
 // isOfEvent reports whether a column has the revision of an event, which must not be empty.
@@ -32,25 +23,35 @@ func isOfEvent(s *bench.Sample, column int) bool {
 }
 
 func appendRevision(b []byte, s *bench.Sample, column int) []byte {
-	if revision := revisionOf(s, column); revision != nil && (*revision != 0 || isOfEvent(s, column)) {
-		return strconv.AppendUint(b, *revision, 10)
+	revision := s.Revision()
+	if column == colThrough {
+		revision = s.Through()
+	}
+	if hasRevisionIn(s, column) && (revision != 0 || isOfEvent(s, column)) {
+		return strconv.AppendUint(b, uint64(revision), 10)
 	}
 	return b
 }
 
 // parseRevisions parses both columns.
-func (r *row) parseRevisions(s *bench.Sample) (ok bool) {
+func (r *row) parseRevisions(s *bench.Sample) bool {
 	hasRevisions := r.opts.Watches != "" || r.object == bench.Election // in another history, such a column is the user's own
 	for _, column := range []int{colRevision, colThrough} {
-		field, cell := revisionOf(s, column), r.cells[column]
+		cell := r.cells[column]
 		if len(cell) == 0 && isOfEvent(s, column) {
 			return r.errorf(column, "the cell is empty: want the revision of the event")
 		}
-		if field == nil || len(cell) == 0 || !hasRevisions {
+		if !hasRevisionIn(s, column) || len(cell) == 0 || !hasRevisions {
 			continue
 		}
-		if *field, ok = parseUint(cell); !ok || *field >= zero {
+		revision, ok := parseUint(cell)
+		if !ok || revision >= zero {
 			return r.errorf(column, "%s is not a revision: want a number that increases with each write", table.Quote(cell))
+		}
+		if column == colThrough {
+			s.SetThrough(bench.Revision(revision))
+		} else {
+			s.SetRevision(bench.Revision(revision))
 		}
 	}
 	return true

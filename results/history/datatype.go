@@ -58,10 +58,10 @@ func (b *builder) bank() *results.Bank {
 	bank := &results.Bank{}
 	for i := range b.samples {
 		s := &b.samples[i]
-		if s.Kind != bench.Transact || s.Arg == 0 {
+		if s.Kind != bench.Transact || s.TxnID() == 0 {
 			continue
 		}
-		for _, m := range b.txns[s.Arg-1].Txn.Micros {
+		for _, m := range b.txns[s.TxnID()-1].Txn.Micros {
 			used[m.Key] = true
 			if m.Kind == bench.Write && s.Class == bench.Preload && s.Outcome == bench.OK {
 				bank.Total += int64(m.Arg)

@@ -30,7 +30,7 @@ func (j *jepsen) splitDrains() {
 		case s.Outcome == bench.Unknown:
 			j.addProblem(&d.at, valueErrorf(&d.at, "several processes drain this queue, and the result of this :drain is unknown: want its :ok with the elements"))
 		case s.Outcome == bench.OK:
-			r := &j.txns[s.Arg-1]
+			r := &j.txns[s.TxnID()-1]
 			left := append(r.Reply.Found[0].List, bench.IdleValue)
 			r.Txn, r.Reply = &bench.Txn{}, &bench.TxnReply{}
 			for _, v := range left {

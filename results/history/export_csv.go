@@ -101,7 +101,7 @@ func (h *History) cell(b []byte, column int, s *bench.Sample, txns map[uint64]*b
 	answered := s.Outcome == bench.OK
 	var record *bench.TxnRecord // nil for a dropped transaction
 	if s.Kind == bench.Transact {
-		record = txns[s.Arg]
+		record = txns[s.TxnID()]
 	}
 	switch column {
 	case colSession:

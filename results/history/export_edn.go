@@ -75,7 +75,7 @@ func (h *History) Keyed() bool {
 	txns := byID(h.Txns)
 	for i := range h.Samples {
 		s := &h.Samples[i]
-		if r := txns[s.Arg]; s.Kind == bench.Transact && r != nil && stepForTxn(h.object(s), r.Txn) == nil {
+		if r := txns[s.TxnID()]; s.Kind == bench.Transact && r != nil && stepForTxn(h.object(s), r.Txn) == nil {
 			return false
 		}
 	}
@@ -195,12 +195,12 @@ func (e *ednWriter) begin(kind string, s *bench.Sample, at time.Duration) {
 		as    *step
 	)
 	if s.Kind == bench.Transact {
-		txn = e.txns[s.Arg].Txn
+		txn = e.txns[s.TxnID()].Txn
 		if as = stepForTxn(e.object(s), txn); as != nil {
 			f = as.f
 		}
 		if kind == "ok" {
-			reply = e.txns[s.Arg].Reply
+			reply = e.txns[s.TxnID()].Reply
 		}
 	}
 	b := fmt.Appendf(e.line[:0], "{:index %d, :time %d, :type :%s, :process %s, :f :%s, :value ", e.index, int64(at), kind, e.process(s.Session), f)

@@ -206,6 +206,7 @@ func sameMetrics(t *rapid.T, a, b *History) {
 
 func metricsOf(h *History) string {
 	in := analysis.Input{Facts: h.Facts, Samples: h.Samples, Txns: h.Txns, Faults: h.Faults}
+	in.Facts.Kind = results.ImportKind
 	in.Facts.Elsewhere = &results.Elsewhere{Due: true}
 	s := analysis.Analyze(in, analysis.Options{})
 	worst, _ := analysis.WorstAt(s.Windows.Ops, 100*time.Millisecond)

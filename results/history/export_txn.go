@@ -35,17 +35,17 @@ func (h *History) records() (map[uint64]*bench.TxnRecord, error) {
 		if s.Kind != bench.Transact || s.Outcome == bench.Dropped {
 			continue
 		}
-		r := txns[s.Arg]
+		r := txns[s.TxnID()]
 		switch {
 		case r == nil:
-			return nil, unwritable("transaction %d has no record of its micro-operations", s.Arg)
+			return nil, unwritable("transaction %d has no record of its micro-operations", s.TxnID())
 		case bench.IsMismatch(s) && isPoll(r.Txn): // it has no result
 		case s.Outcome == bench.OK && (r.Reply == nil || len(r.Reply.Found) != len(r.Txn.Micros)):
-			return nil, unwritable("the record of transaction %d does not have a result for each micro-operation", s.Arg)
+			return nil, unwritable("the record of transaction %d does not have a result for each micro-operation", s.TxnID())
 		}
 		for _, m := range r.Txn.Micros {
 			if microNames[m.Kind] == "" {
-				return nil, unwritable("transaction %d has a micro-operation of the kind %v, which cannot be exported", s.Arg, m.Kind)
+				return nil, unwritable("transaction %d has a micro-operation of the kind %v, which cannot be exported", s.TxnID(), m.Kind)
 			}
 		}
 	}

@@ -15,8 +15,8 @@ func (b *builder) baseFacts() results.Facts {
 	g := guarantees[cmp.Or(b.opts.Check, Strict)]
 	g.Watches = results.WatchLevel(b.opts.Watches)
 	return results.Facts{
-		Guarantees: g,
-		Schema:     results.Schema, Trial: results.TrialName(b.opts.Name), System: b.opts.Name, Adapter: "recorded elsewhere", Repeat: 1, Host: "elsewhere",
+		Kind: results.ImportKind, Guarantees: g,
+		Schema: results.Schema, Trial: results.TrialName(b.opts.Name), System: b.opts.Name, Adapter: "recorded elsewhere", Repeat: 1, Host: "elsewhere",
 		Nodes: b.nodes.list, Deadline: cmp.Or(b.opts.Deadline, DefaultDeadline), Abandon: max(defaultAbandon, b.opts.Deadline),
 		Workload: "recorded", Object: b.object, Lease: b.opts.Lease, Bank: b.bank(), SLOTarget: DefaultTarget, SLOBin: b.opts.Bin, Txns: len(b.txns) > 0,
 		Elsewhere: &results.Elsewhere{File: b.path, Format: b.format, Due: b.hasDue, Untimed: b.untimed, CheckNamed: b.opts.Check != "", Cutoff: b.opts.Cutoff, Names: b.displayNames()},

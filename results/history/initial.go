@@ -116,10 +116,10 @@ func (b *builder) eachAccess(do func(*bench.Sample, *bench.Micro, *bench.Found))
 			do(s, &plain, &result)
 			continue
 		}
-		if s.Arg == 0 { // a dropped transaction has no record
+		if s.TxnID() == 0 { // a dropped transaction has no record
 			continue
 		}
-		r := &b.txns[s.Arg-1]
+		r := &b.txns[s.TxnID()-1]
 		for i := range r.Txn.Micros {
 			var f *bench.Found
 			if r.Reply != nil {

@@ -291,7 +291,7 @@ func (j *jepsen) parseRequest(s *bench.Sample, f string, v *edn.Value) error {
 		if err != nil {
 			return err
 		}
-		s.Key, s.Arg = t.Micros[0].Key, j.addTxn(t)
+		j.addTxn(s, t)
 		return nil
 	case bench.CAS:
 		if v.Sequence() && len(v.Items) == 2 && v.Items[1].Sequence() {
@@ -326,7 +326,7 @@ func (j *jepsen) parseRequest(s *bench.Sample, f string, v *edn.Value) error {
 func (j *jepsen) parseResult(s *bench.Sample, f string, v, found *edn.Value) (err error) {
 	switch s.Kind {
 	case bench.Transact:
-		r := &j.txns[s.Arg-1]
+		r := &j.txns[s.TxnID()-1]
 		if f == transfer {
 			return nil
 		}

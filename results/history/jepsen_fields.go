@@ -59,7 +59,7 @@ func (j *jepsen) markFinal(s *bench.Sample, v *edn.Value) {
 		return
 	}
 	writes := func(m bench.Micro) bool { return m.Kind != unresolved && m.Kind != bench.Scan }
-	if s.Kind == bench.Read || s.Kind == bench.Transact && !slices.ContainsFunc(j.txns[s.Arg-1].Txn.Micros, writes) {
+	if s.Kind == bench.Read || s.Kind == bench.Transact && !slices.ContainsFunc(j.txns[s.TxnID()-1].Txn.Micros, writes) {
 		s.Class = bench.Final
 	}
 }

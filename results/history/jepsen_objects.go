@@ -81,7 +81,7 @@ func (j *jepsen) parseStep(s *bench.Sample, as *step, v *edn.Value) (err error) 
 	case bench.Append:
 		m.Arg = j.writtenValue(j.typed(v))
 	}
-	s.Kind, s.Key, s.Arg = bench.Transact, m.Key, j.addTxn(&bench.Txn{Micros: []bench.Micro{m}})
+	j.addTxn(s, &bench.Txn{Micros: []bench.Micro{m}})
 	return nil
 }
 
@@ -122,7 +122,7 @@ func (e *ednWriter) extraResult(s *bench.Sample) (found []byte, failed bool) {
 	if s.Kind == bench.CAS && s.Outcome == bench.OK && s.Result != s.Expect {
 		return e.formatter().value(nil, s.Result), true
 	}
-	r := e.txns[s.Arg]
+	r := e.txns[s.TxnID()]
 	if s.Kind != bench.Transact || stepForTxn(e.object(s), r.Txn) == nil {
 		return nil, false
 	}

@@ -30,7 +30,8 @@ func (j *jepsen) parseSet(s *bench.Sample, v *edn.Value) error {
 }
 
 func (j *jepsen) readAll(s *bench.Sample, list []uint64) {
-	s.Kind, s.Arg, s.Result = bench.Transact, j.addTxn(&bench.Txn{Micros: []bench.Micro{{Kind: bench.List, Key: s.Key}}}), 0
+	j.addTxn(s, &bench.Txn{Micros: []bench.Micro{{Kind: bench.List, Key: s.Key}}})
+	s.Result = 0
 	j.txns[len(j.txns)-1].Reply = &bench.TxnReply{Found: []bench.Found{{List: list}}}
 }
 
@@ -63,8 +64,8 @@ func (j *jepsen) convertToSets() {
 		case s.Outcome != bench.OK:
 		case s.Kind == bench.Read && s.Result == bench.IdleValue:
 			j.readAll(s, nil)
-		case s.Kind == bench.Transact && j.txns[s.Arg-1].Reply == nil:
-			j.txns[s.Arg-1].Reply = &bench.TxnReply{Found: make([]bench.Found, 1)}
+		case s.Kind == bench.Transact && j.txns[s.TxnID()-1].Reply == nil:
+			j.txns[s.TxnID()-1].Reply = &bench.TxnReply{Found: make([]bench.Found, 1)}
 		}
 	}
 }

@@ -181,11 +181,11 @@ func describeValue(v *edn.Value) string {
 	return v.Kind.String()
 }
 
-// addTxn records a transaction and returns its ID.
-func (b *builder) addTxn(t *bench.Txn) (id uint64) {
-	id = uint64(len(b.txns) + 1)
-	b.txns = append(b.txns, bench.TxnRecord{ID: id, Txn: t})
-	return id
+// addTxn records a transaction, and makes s its sample.
+func (b *builder) addTxn(s *bench.Sample, t *bench.Txn) {
+	s.Kind, s.Key = bench.Transact, t.Micros[0].Key
+	s.SetTxnID(uint64(len(b.txns) + 1))
+	b.txns = append(b.txns, bench.TxnRecord{ID: s.TxnID(), Txn: t})
 }
 
 // transaction parses the arg and result cells of a transaction.
@@ -194,7 +194,7 @@ func (r *row) transaction(s *bench.Sample) (ok bool) {
 	if err != nil {
 		return r.errorf(colArg, "%v", err)
 	}
-	s.Key, s.Arg = t.Micros[0].Key, r.addTxn(t)
+	r.addTxn(s, t)
 	if s.Outcome != bench.OK {
 		return true
 	}

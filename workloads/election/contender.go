@@ -49,7 +49,7 @@ func (c *contender) compete(ctx context.Context) error {
 	if err != nil || !c.process.await(alive, processState.running) {
 		return err
 	}
-	t := &tenure{contender: c, candidate: candidate, token: token, fenced: make(chan struct{}, 1)}
+	t := &tenure{contender: c, candidate: candidate, token: bench.Token(token), fenced: make(chan struct{}, 1)}
 	t.hold(alive)
 	return nil
 }
@@ -58,7 +58,7 @@ func (c *contender) compete(ctx context.Context) error {
 type tenure struct {
 	*contender
 	candidate Candidate
-	token     uint64
+	token     bench.Token
 	fenced    chan struct{} // ready once the server has refused a write
 }
 
@@ -131,11 +131,19 @@ func (t *tenure) writeUnprompted(ctx context.Context) {
 	sent := time.Now()
 	w, err := t.write(ctx, &op)
 	s := bench.Sample{
-		Kind: bench.Write, Key: op.Key, Arg: op.Arg, Size: op.Size, Expect: t.token, Result: w.Revision,
-		Outcome: bench.OutcomeOf(err), User: t.number, Node: uint16(t.all.nodeIndex(w.Node, 0)),
+		Kind: bench.Write, Key: op.Key, Arg: op.Arg, Size: op.Size,
+		Outcome: bench.OutcomeOf(err), Node: uint16(t.all.nodeIndex(w.Node, 0)),
 	}
+	s.SetRevision(bench.Revision(w.Revision))
 	if errors.Is(err, bench.ErrFenced) {
 		s.SetReason(bench.ReasonFenced)
 	}
-	t.all.record(s, sent, time.Now())
+	t.record(s, sent, time.Now())
+}
+
+// record records a sample with the contender and the token of the tenure.
+func (t *tenure) record(s bench.Sample, sent, done time.Time) {
+	s.SetContender(t.number)
+	s.SetToken(t.token)
+	t.all.record(s, sent, done)
 }

@@ -170,11 +170,9 @@ func (c *Contenders) setBelief(t *tenure, believes bool) {
 		return
 	}
 	now := time.Now()
-	s := bench.Sample{Arg: t.token, User: t.number, Outcome: bench.OK}
 	if !believes {
 		delete(c.believers, t)
-		s.Kind = bench.Resign
-		c.record(s, now, now)
+		t.record(bench.Sample{Kind: bench.Resign, Outcome: bench.OK}, now, now)
 		return
 	}
 	c.believers[t] = true
@@ -182,8 +180,7 @@ func (c *Contenders) setBelief(t *tenure, believes bool) {
 	if !c.believers[c.latest] || t.token > c.latest.token {
 		c.latest = t
 	}
-	s.Kind = bench.Campaign
-	c.record(s, now, now)
+	t.record(bench.Sample{Kind: bench.Campaign, Outcome: bench.OK}, now, now)
 }
 
 func (c *Contenders) nextUnprompted() (op bench.Op) {

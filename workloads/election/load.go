@@ -18,7 +18,7 @@ type guardedSource struct {
 func (s guardedSource) Next(op *bench.Op) bool {
 	more := s.writes.Next(op)
 	if t := s.all.holder(); t != nil && t.works() {
-		op.Expect = t.token
+		op.SetToken(t.token)
 	}
 	return more
 }
@@ -39,8 +39,8 @@ var errNoHolder = fmt.Errorf("no running contender holds the lock: %w", bench.Er
 // Do implements [bench.Client]. The reply has the write's revision.
 func (s *holderSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	t := s.all.holder()
-	if t == nil || t.token != op.Expect || !t.works() {
-		op.Expect = 0 // the holder may have stopped since Next, and the history must show that nothing was sent
+	if t == nil || t.token != op.Token() || !t.works() {
+		op.SetToken(0) // the holder may have stopped since Next, and the history must show that nothing was sent
 		return bench.Reply{}, errNoHolder
 	}
 	w, err := t.write(ctx, op)

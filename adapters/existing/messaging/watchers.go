@@ -123,13 +123,18 @@ func (w *watcher) run(ctx context.Context) error {
 
 // Started implements [Stream].
 func (w *watcher) Started(listed uint64) {
-	w.record(bench.Sample{Kind: bench.Watch, Outcome: bench.OK, Key: w.of.keys, Expect: listed})
+	s := w.watch(bench.OK)
+	s.SetThrough(bench.Revision(listed))
+	w.record(s)
 	w.advance(listed, listed)
 }
 
 // Changed implements [Stream].
 func (w *watcher) Changed(c Change) {
-	w.record(bench.Sample{Kind: bench.Receive, Outcome: bench.OK, Key: c.Key, Result: c.Value, Arg: c.Revision, Expect: c.Through})
+	s := bench.Sample{Kind: bench.Receive, Outcome: bench.OK, Key: c.Key, Result: c.Value}
+	s.SetRevision(bench.Revision(c.Revision))
+	s.SetThrough(bench.Revision(c.Through))
+	w.record(s)
 	w.advance(c.Revision, c.Through)
 }
 
@@ -139,10 +144,18 @@ func (w *watcher) advance(revision, through uint64) {
 	w.through.Store(max(w.through.Load(), through))
 }
 
+// watch returns the sample of a stream that starts or fails.
+func (w *watcher) watch(outcome bench.Outcome) bench.Sample {
+	s := bench.Sample{Kind: bench.Watch, Outcome: outcome}
+	s.SetWatchedKeys(w.of.keys)
+	return s
+}
+
 func (w *watcher) failed(err error) {
-	s := bench.Sample{Kind: bench.Watch, Outcome: bench.Unknown, Key: w.of.keys}
+	s := w.watch(bench.Unknown)
 	if compacted, ok := errors.AsType[*CompactedError](err); ok {
-		s.Outcome, s.Arg = bench.Rejected, compacted.Revision
+		s.Outcome = bench.Rejected
+		s.SetRevision(bench.Revision(compacted.Revision))
 		w.after = 0
 	}
 	w.record(s)

@@ -42,7 +42,7 @@ func (t *trial) doubts() []doubt {
 	if t.receiverCoordinates() {
 		for i := range t.Samples {
 			if s := &t.Samples[i]; s.Kind == bench.Transact && int(s.Node) < len(t.Facts.Nodes) {
-				coordinator[s.Arg] = t.Facts.Nodes[s.Node] // the node that receives a transaction coordinates it
+				coordinator[s.TxnID()] = t.Facts.Nodes[s.Node] // the node that receives a transaction coordinates it
 			}
 		}
 	}

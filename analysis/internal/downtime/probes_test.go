@@ -218,6 +218,7 @@ func TestHiccupBeforeTheFault(t *testing.T) {
 	if got.writes[0].gaps.Count != 2 || got.nodes[1][0].gaps.Count != 2 {
 		t.Errorf("%d outages of writes and %d of a node, want 2", got.writes[0].gaps.Count, got.nodes[1][0].gaps.Count)
 	}
+	in.Facts.Kind = results.ImportKind
 	in.Facts.Elsewhere = &results.Elsewhere{}
 	if got := probesOf(in).cluster[0].gaps; got.Count != 2 || got.Max < 590 {
 		t.Errorf("%+v, want both", got)

@@ -125,7 +125,7 @@ type Belief struct {
 func (r *Record) Beliefs(end time.Duration) (all []Belief) {
 	for _, b := range r.beliefs {
 		if from, to := max(b.From, 0), min(b.To, end); from < to {
-			all = append(all, Belief{bench.ContenderName(b.Contender), b.Token, number.Millis(from), number.Millis(to)})
+			all = append(all, Belief{bench.ContenderName(b.Contender), uint64(b.Token), number.Millis(from), number.Millis(to)})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Belief) int { return cmp.Compare(a.Contender, b.Contender) })

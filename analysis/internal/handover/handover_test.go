@@ -9,7 +9,7 @@ import (
 )
 
 func believes(contender uint32, token uint64, from, to time.Duration) bench.Belief {
-	return bench.Belief{Contender: contender, Token: token, From: from * time.Second, To: to * time.Second}
+	return bench.Belief{Contender: contender, Token: bench.Token(token), From: from * time.Second, To: to * time.Second}
 }
 
 func fault(contender string, effect bench.FaultEffect, from, to time.Duration) []bench.FaultPart {

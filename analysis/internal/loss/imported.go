@@ -87,8 +87,8 @@ func (t *Fates) withAmbiguity(byFault []Writes) []Writes {
 
 // stepsOf returns the steps of a transaction, or any other operation as one step.
 func stepsOf(s *bench.Sample, txns map[uint64]*bench.Txn) []bench.Micro {
-	if s.Kind == bench.Transact && txns[s.Arg] != nil {
-		return txns[s.Arg].Micros
+	if s.Kind == bench.Transact && txns[s.TxnID()] != nil {
+		return txns[s.TxnID()].Micros
 	}
 	return []bench.Micro{{Kind: s.Kind, Key: s.Key}}
 }

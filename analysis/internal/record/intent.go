@@ -34,7 +34,7 @@ func (all Intents) Of(s *bench.Sample) Intent {
 	if s.Kind != bench.Transact {
 		return Intent{Writes: bench.KindWrites(s.Kind)}
 	}
-	if intent, ok := all[s.Arg]; ok {
+	if intent, ok := all[s.TxnID()]; ok {
 		return intent
 	}
 	return Intent{Writes: true}

@@ -43,7 +43,7 @@ func markReadOnly(in Input) Input {
 	}
 	in.Samples = slices.Clone(in.Samples)
 	for i := range in.Samples {
-		if s := &in.Samples[i]; s.Kind == bench.Transact && ids[s.Arg] && !bench.IsMismatch(s) {
+		if s := &in.Samples[i]; s.Kind == bench.Transact && ids[s.TxnID()] && !bench.IsMismatch(s) {
 			s.Expect = readOnlyMark
 		}
 	}

@@ -33,7 +33,7 @@ func appendRequest(all []Request, s *bench.Sample, e *results.Elsewhere) []Reque
 		done = sent
 	}
 	if log := e.Log; log != nil {
-		sent, group = s.Due, uint16(s.Key) // the client was already connecting
+		sent, group = s.Due, uint16(s.Label()) // the client was already connecting
 		// Undo the spreading of rounded timestamps, which can move both ends of an outage.
 		if stamp := sent; log.Precision > 0 && e.Names != nil {
 			if log.StampsEnd {

@@ -14,7 +14,7 @@ func Imported(samples []bench.Sample) record.Input {
 	return record.Input{Samples: samples, Facts: results.Facts{
 		Nodes: []string{"n1"}, Duration: time.Second, Deadline: time.Second, SLOBin: time.Second, SLOTarget: 0.95,
 		Guarantees: results.Guarantees{Reads: "linearizable"},
-		Elsewhere: &results.Elsewhere{Due: true, Names: &bench.Names{
+		Kind:       results.ImportKind, Elsewhere: &results.Elsewhere{Due: true, Names: &bench.Names{
 			Values: bench.Named{First: 1, List: []string{"apples", "pears", "plums"}}, Absent: "nil", Clock: bench.Clock{Base: 1000 * time.Second, Unit: "ms"},
 		}},
 	}}

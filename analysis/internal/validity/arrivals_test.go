@@ -8,6 +8,7 @@ import (
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
 	"nines/bench"
+	"nines/results"
 )
 
 // There are 20,000 arrivals in 10 s, or 20 per 10 ms bin. Delaying each send to the next multiple of 50
@@ -119,6 +120,7 @@ func TestProfileGate(t *testing.T) {
 			t.Errorf("%s: no gate", c.name)
 		}
 		wants(t, c.name, g, c.want)
+		in.Facts.Kind = results.WatchKind
 		in.Facts.MinOutage = 100 * msec // a watch, which skips probes while the service is slow
 		if g, _, ok := newTrial(in).arrivals(true, nil); ok && !g.Pass {
 			t.Errorf("%s fails a watch: %s", c.name, g.Saw)

@@ -82,7 +82,7 @@ func (t *trial) addBreach(c *Check, g *eventGuarantee) {
 	b := &g.breaches[0]
 	c.Verdict, c.Anomaly = VerdictIllegal, g.anomaly
 	c.Why = fmt.Sprintf("at %s, the watcher on %s got %s, %s (%s in total)", t.formatInstant(b.Event.Done), t.NodeName(b.Event.Node),
-		t.describeChange(b.Event.Arg, b.Event.Key, b.Event.Result), g.explain(b), humanize.Count(len(g.breaches), g.anomaly))
+		t.describeChange(b.Event.Revision(), b.Event.Key, b.Event.Result), g.explain(b), humanize.Count(len(g.breaches), g.anomaly))
 	shown := *t
 	shown.Samples = []bench.Sample{b.Other, b.Event}
 	if b.Other.Kind == 0 {
@@ -91,16 +91,16 @@ func (t *trial) addBreach(c *Check, g *eventGuarantee) {
 	shown.addWitnesses(c, registers{ops: shown.Samples}, []int{0, 1}[:len(shown.Samples)])
 }
 
-func (t *trial) describeChange(revision, key, value uint64) string {
+func (t *trial) describeChange(revision bench.Revision, key, value uint64) string {
 	return fmt.Sprintf("revision %d (%s = %s)", revision, t.names().Place(key), t.names().Value(value))
 }
 
 // describeWatch describes a sample of a watcher that can be a witness.
 func (t *trial) describeWatch(s *bench.Sample) string {
 	if s.Kind == bench.Watch {
-		return fmt.Sprintf("watch the changes after revision %d", s.Expect)
+		return fmt.Sprintf("watch the changes after revision %d", s.Through())
 	}
-	return "event of " + t.describeChange(s.Arg, s.Key, s.Result)
+	return "event of " + t.describeChange(s.Revision(), s.Key, s.Result)
 }
 
 func (t *trial) explainReordered(b *watches.Breach) string {

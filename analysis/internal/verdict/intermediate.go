@@ -24,7 +24,7 @@ func (t *trial) explainUncommitted(r registers, got linear.Result) linear.Result
 		at := slices.IndexFunc(micros, func(m bench.Micro) bool { return writes(m) && m.Arg == read.Result })
 		switch {
 		case at < 0 || read.Result == bench.IdleValue:
-		case reader.Kind == bench.Transact && reader.Arg == record.ID:
+		case reader.Kind == bench.Transact && reader.TxnID() == record.ID:
 			got.Why = found + ", which the same transaction wrote only afterwards"
 		case slices.ContainsFunc(micros[at+1:], writes):
 			got.Why = "G1b (a read of an intermediate version): " + found + ", which another transaction wrote and then overwrote"

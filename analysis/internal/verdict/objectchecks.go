@@ -110,8 +110,8 @@ func (t *trial) checkFromResult(r linear.Result) Check {
 	ids := t.txnsByID()
 	for _, i := range r.Bad {
 		w := t.witness(i)
-		if s := &t.Samples[i]; s.Kind == bench.Transact && ids[s.Arg] != nil {
-			w.What = t.describeStep(ids[s.Arg])
+		if s := &t.Samples[i]; s.Kind == bench.Transact && ids[s.TxnID()] != nil {
+			w.What = t.describeStep(ids[s.TxnID()])
 		}
 		c.Witness = append(c.Witness, w)
 	}

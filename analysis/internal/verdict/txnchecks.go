@@ -60,7 +60,7 @@ func microsOf(s *bench.Sample, records txnRecords) []bench.Micro {
 	if s.Kind != bench.Transact {
 		return []bench.Micro{{Kind: s.Kind, Key: s.Key, Arg: s.Arg, Expect: s.Expect}}
 	}
-	if r := records[s.Arg]; r != nil && r.Txn != nil {
+	if r := records[s.TxnID()]; r != nil && r.Txn != nil {
 		return r.Txn.Micros
 	}
 	return nil
@@ -68,7 +68,7 @@ func microsOf(s *bench.Sample, records txnRecords) []bench.Micro {
 
 // foundBy returns the results of the micro-operations from [microsOf], or nil unless the operation succeeded.
 func foundBy(s *bench.Sample, records txnRecords) []bench.Found {
-	switch r := records[s.Arg]; {
+	switch r := records[s.TxnID()]; {
 	case s.Outcome != bench.OK:
 	case s.Kind != bench.Transact:
 		return []bench.Found{{Value: s.Result}}

@@ -37,8 +37,8 @@ func (t *trial) withoutUnacknowledgedReads(check func(*trial) Check) Check {
 	rest.Samples, rest.Txns = nil, nil
 	for i := range t.Samples {
 		if s := &t.Samples[i]; !excused[s] {
-			if rest.Samples = append(rest.Samples, *s); s.Kind == bench.Transact && records[s.Arg] != nil {
-				rest.Txns = append(rest.Txns, *records[s.Arg])
+			if rest.Samples = append(rest.Samples, *s); s.Kind == bench.Transact && records[s.TxnID()] != nil {
+				rest.Txns = append(rest.Txns, *records[s.TxnID()])
 			}
 		}
 	}

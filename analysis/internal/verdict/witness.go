@@ -121,7 +121,7 @@ func (t *trial) witness(i int) Witness {
 // takes part.
 func (t *trial) placeOf(s *bench.Sample) string {
 	if bench.RecordsBelief(s) {
-		return bench.ContenderName(s.User)
+		return bench.ContenderName(s.Contender())
 	}
 	return t.AnsweredBy(s)
 }
@@ -138,12 +138,12 @@ func (t *trial) describeOp(s *bench.Sample) string {
 	case s.Kind == bench.Read:
 		return "read " + key
 	case s.Kind == bench.Campaign:
-		return fmt.Sprintf("%s was elected with the fencing token %d", bench.ContenderName(s.User), s.Arg)
+		return fmt.Sprintf("%s was elected with the fencing token %d", bench.ContenderName(s.Contender()), s.Token())
 	case s.Kind == bench.Resign:
-		return bench.ContenderName(s.User) + " stopped acting as the holder"
-	case s.Kind == bench.Write && s.Expect != 0:
-		return fmt.Sprintf("write %s to %s with the fencing token %d", arg, key, s.Expect)
-	case t.events != nil && (s.Kind == bench.Watch || s.Kind == bench.Receive):
+		return bench.ContenderName(s.Contender()) + " stopped acting as the holder"
+	case s.IsGuarded():
+		return fmt.Sprintf("write %s to %s with the fencing token %d", arg, key, s.Token())
+	case t.events != nil && s.OfWatcher():
 		return t.describeWatch(s)
 	case s.Kind == bench.Write:
 		return fmt.Sprintf("write %s to %s", arg, key)
@@ -159,8 +159,8 @@ func (t *trial) describeOp(s *bench.Sample) string {
 
 // describeTxn describes a transaction in words, and abbreviates a long one.
 func (t *trial) describeTxn(s *bench.Sample) string {
-	says := []string{fmt.Sprintf("transaction %d", s.Arg)}
-	at := slices.IndexFunc(t.Txns, func(r bench.TxnRecord) bool { return r.ID == s.Arg })
+	says := []string{fmt.Sprintf("transaction %d", s.TxnID())}
+	at := slices.IndexFunc(t.Txns, func(r bench.TxnRecord) bool { return r.ID == s.TxnID() })
 	if at < 0 || t.Txns[at].Txn == nil {
 		return says[0]
 	}

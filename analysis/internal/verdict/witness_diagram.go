@@ -113,15 +113,14 @@ func bar(s *bench.Sample, instants []time.Duration) string {
 
 // describeOnKeys describes what s did to the given keys, and what it read there.
 func (t *trial) describeOnKeys(s *bench.Sample, keys map[uint64]bool, records txnRecords) string {
-	isGuarded := s.Kind == bench.Write && s.Expect != 0
-	if bench.IsMismatch(s) && s.Kind == bench.CAS || isGuarded || bench.RecordsBelief(s) {
+	if bench.IsMismatch(s) && s.Kind == bench.CAS || s.IsGuarded() || bench.RecordsBelief(s) {
 		return t.describeOp(s)
 	}
 	var found []bench.Found
 	if s.Outcome == bench.OK {
 		found = []bench.Found{{Value: s.Result}}
 	}
-	if r := records[s.Arg]; s.Kind == bench.Transact && found != nil {
+	if r := records[s.TxnID()]; s.Kind == bench.Transact && found != nil {
 		found = nil
 		if r != nil && r.Reply != nil {
 			found = r.Reply.Found

@@ -16,7 +16,7 @@ type Breach struct {
 	// Other is what the event contradicts: an earlier sample of its watcher, or a write. Its Kind is 0 if there is none.
 	Other bench.Sample
 	// Revision is that of Other, or 0 if it is unknown.
-	Revision uint64
+	Revision bench.Revision
 }
 
 // Breaches has the breaches of each guarantee by all watchers, in the order of their times.
@@ -82,7 +82,7 @@ func (w *Watcher) unique(first []*entry) (found []Breach) {
 // ordered checks that each new event follows all that the watcher has received or read.
 func (w *Watcher) ordered(first []*entry) (found []Breach) {
 	var newest *entry
-	var revision uint64
+	var revision bench.Revision
 	for i := range w.entries {
 		switch e := &w.entries[i]; {
 		case e.isStart() && e.through > revision:

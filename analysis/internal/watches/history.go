@@ -30,9 +30,9 @@ type History struct {
 // A write is one that took effect, or may have.
 type write struct {
 	bench.Sample
-	revision uint64 // from its response, or else from its first event; 0 if unknown
-	index    int    // in changes
-	same     *write // another write of the same value, such as a repeated one of the preload
+	revision bench.Revision // from its response, or else from its first event; 0 if unknown
+	index    int            // in changes
+	same     *write         // another write of the same value, such as a repeated one of the preload
 }
 
 // A Watcher is what one watcher received.
@@ -51,11 +51,12 @@ type Watcher struct {
 
 // An entry is the part of a watcher's sample that differs from the others.
 type entry struct {
-	at                            time.Duration
-	key, value, revision, through uint64
-	write                         *write // of an event, if it was really written
-	kind                          bench.Kind
-	outcome                       bench.Outcome
+	at                time.Duration
+	key, value        uint64
+	revision, through bench.Revision
+	write             *write // of an event, if it was really written
+	kind              bench.Kind
+	outcome           bench.Outcome
 }
 
 func (e *entry) isEvent() bool      { return e.kind == bench.Receive }
@@ -64,10 +65,13 @@ func (e *entry) isFailure() bool    { return e.kind == bench.Watch && e.outcome 
 func (e *entry) isCompaction() bool { return e.kind == bench.Watch && e.outcome == bench.Rejected }
 
 func (w *Watcher) sample(e *entry) bench.Sample {
-	return bench.Sample{
+	s := bench.Sample{
 		Due: e.at, Sent: e.at, Done: e.at, Session: w.Session, Node: w.Node, Class: bench.Delivery, Tries: 1,
-		Kind: e.kind, Outcome: e.outcome, Key: e.key, Result: e.value, Arg: e.revision, Expect: e.through,
+		Kind: e.kind, Outcome: e.outcome, Key: e.key, Result: e.value,
 	}
+	s.SetRevision(e.revision)
+	s.SetThrough(e.through)
+	return s
 }
 
 // Read indexes a history, which it iterates twice. The samples may be in any order.
@@ -96,7 +100,7 @@ func (h *History) readWatchers(samples iter.Seq[*bench.Sample]) (keys uint64) {
 	bySession := make(map[uint64]*Watcher)
 	for s := range samples {
 		if s.Kind == bench.Watch {
-			keys = max(keys, s.Key)
+			keys = max(keys, s.WatchedKeys())
 		} else if s.Kind != bench.Receive || s.Outcome != bench.OK {
 			continue
 		}
@@ -105,7 +109,7 @@ func (h *History) readWatchers(samples iter.Seq[*bench.Sample]) (keys uint64) {
 			w = &Watcher{Session: s.Session, Node: s.Node}
 			bySession[s.Session] = w
 		}
-		w.entries = append(w.entries, entry{at: s.Done, key: s.Key, value: s.Result, revision: s.Arg, through: s.Expect, kind: s.Kind, outcome: s.Outcome})
+		w.entries = append(w.entries, entry{at: s.Done, key: s.Key, value: s.Result, revision: s.Revision(), through: s.Through(), kind: s.Kind, outcome: s.Outcome})
 	}
 	h.Watchers = slices.SortedFunc(maps.Values(bySession), func(a, b *Watcher) int {
 		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Session, b.Session))
@@ -119,7 +123,7 @@ func (h *History) readWrites(samples iter.Seq[*bench.Sample], keys uint64) {
 		switch {
 		case s.Kind != bench.Write || s.Key >= keys:
 		case s.Outcome == bench.OK:
-			h.writes = append(h.writes, write{Sample: *s, revision: s.Result})
+			h.writes = append(h.writes, write{Sample: *s, revision: s.Revision()})
 		case s.Outcome == bench.Unknown:
 			h.writes = append(h.writes, write{Sample: *s})
 		}

@@ -86,6 +86,7 @@ func (c *Control) Run(planted bool) (results.Facts, sim.History, error) {
 	cfg := c.Config(planted, c.Seed)
 	h, err := sim.Run(cfg)
 	f := results.Facts{
+		Kind:    results.RunKind,
 		Adapter: c.Name, Guarantees: c.Guarantees, Repeat: 1, Seed: c.Seed, Host: Host, Virtual: true, Engine: results.Simulator, Nodes: h.Nodes,
 		Expect: Expected(planted), Planted: c.Planted,
 		Duration: cfg.Duration, Deadline: time.Second, Abandon: cfg.Abandon,

@@ -15,7 +15,7 @@ import (
 func (x *Spec) Facts() results.Facts {
 	s := x.Scenario
 	f := results.Facts{
-		Trial: x.Name, System: x.Label, Adapter: x.system.Name, Settings: x.Settings, Guarantees: x.WithDeclared(x.Ready.Guarantees),
+		Kind: results.RunKind, Trial: x.Name, System: x.Label, Adapter: x.system.Name, Settings: x.Settings, Guarantees: x.WithDeclared(x.Ready.Guarantees),
 		Variant: x.Variant, Repeat: x.Repeat, Seed: x.Seed, Host: Host, Virtual: x.Virtual(), Engine: x.engine(), Nodes: x.Nodes,
 		Duration: s.Duration, Warmup: s.Warmup, Deadline: s.Load.Deadline, Abandon: s.Load.Abandon,
 		Arrivals: string(s.Load.Arrivals), Rate: s.Load.Rate, Knee: s.Load.KneeOf(x.System), Workload: x.Workload.Name(), CAS: x.Workload.CAS(),

@@ -48,10 +48,10 @@ func (s *source) alternatives(ctx context.Context, opts analysis.Options) (all [
 			switch {
 			case name == "": // these can be of both kinds, and the successes among failures can all be of the other one
 				add("only the failing ones", func(r *bench.Sample, times failureTimes) bool {
-					return r.Expect == guess && (r.Outcome != bench.OK || !times.surround(r.Due))
+					return r.Guess() == guess && (r.Outcome != bench.OK || !times.surround(r.Due))
 				})
 			case len(names) > 1:
-				add("only those named "+strconv.Quote(name), func(r *bench.Sample, _ failureTimes) bool { return r.Expect == guess })
+				add("only those named "+strconv.Quote(name), func(r *bench.Sample, _ failureTimes) bool { return r.Guess() == guess })
 			}
 		}
 	}
@@ -75,7 +75,7 @@ func (s *source) withKinds(ctx context.Context, kind bench.Kind, chosen func(*be
 			batch = slices.Clone(batch)
 			for i := range batch {
 				switch r := &batch[i]; {
-				case r.Expect == 0:
+				case r.Guess() == 0:
 				case chosen(r):
 					r.Kind = kind
 				default:
@@ -97,7 +97,7 @@ func (s *source) failuresOf(guess uint64) (times failureTimes, err error) {
 	}
 	err = s.each(func(batch []bench.Sample) error {
 		for i := range batch {
-			if r := &batch[i]; r.Expect == guess && r.Outcome != bench.OK {
+			if r := &batch[i]; r.Guess() == guess && r.Outcome != bench.OK {
 				times = append(times, r.Due)
 			}
 		}

@@ -101,6 +101,7 @@ type Result struct {
 
 // Record stores in f what the analysis needs to find the same outages in the samples.
 func (r *Result) Record(f *results.Facts) {
+	f.Kind = results.WatchKind
 	f.Duration, f.Probe, f.Probing, f.Offered = r.length, r.period, r.probesOnly, r.offered
 	f.MinOutage, f.Away, f.Stalls = r.minOutage, r.away, r.stalls
 	f.Incidents, f.Errors = r.incidents, r.errors

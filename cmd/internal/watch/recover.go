@@ -64,6 +64,7 @@ func (c *checkpoint) rebuild(run *results.Run) error {
 	}
 	defer log.Close()
 	f := c.Facts
+	f.Kind = results.WatchKind // the checkpoint of an earlier release has none
 	f.Interrupted = &results.Interrupted{Planned: c.For, Why: "the process was killed or could not write its results"}
 	f.Cut = c.Keys != "" // the history is incomplete: a read may have seen an unrecorded write
 	entry := results.Entry{Trial: f.Trial, System: f.System, Repeat: 1}

@@ -22,7 +22,7 @@ func TestRecoverOpenOutage(t *testing.T) {
 	}
 	c := checkpoint{Schema: results.Schema, Facts: results.Facts{
 		Trial: "url", System: "url", Host: results.Endpoints, Nodes: []string{"n1"}, Duration: end,
-		Probe: period, Probing: true, MinOutage: defaultMinOutage, Deadline: defaultTimeout, Abandon: defaultTimeout,
+		Probe: period, Probing: true, Kind: results.WatchKind, MinOutage: defaultMinOutage, Deadline: defaultTimeout, Abandon: defaultTimeout,
 	}}
 	var all []bench.Sample
 	for at := time.Duration(0); at < end; at += period {

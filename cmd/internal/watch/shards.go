@@ -14,6 +14,7 @@ import (
 // plannedFacts returns what is known about the trial before it begins.
 func (c *Request) plannedFacts(on *target) results.Facts {
 	return results.Facts{
+		Kind:   results.WatchKind,
 		System: on.name, Adapter: on.facts.Adapter, Nodes: on.facts.Nodes, Once: on.once, Object: on.facts.Object, MinOutage: c.minOutage(),
 		Probe: time.Duration(float64(len(on.facts.Nodes)) * float64(time.Second) / on.rate), RateLimit: c.Rate,
 	}

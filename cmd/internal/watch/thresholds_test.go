@@ -19,7 +19,7 @@ func recordedWatch(length, period, outage time.Duration) analysis.Summary {
 	const from = 2 * time.Second
 	in := analysis.Input{Facts: results.Facts{
 		Trial: "url", System: "url", Host: results.Endpoints, Nodes: []string{"n1"}, Duration: length,
-		Probe: period, Probing: true, MinOutage: defaultMinOutage, Deadline: defaultTimeout, Abandon: defaultTimeout,
+		Probe: period, Probing: true, Kind: results.WatchKind, MinOutage: defaultMinOutage, Deadline: defaultTimeout, Abandon: defaultTimeout,
 		Rate: 1 / period.Seconds(), Guarantees: results.Guarantees{Reads: "none", Durability: "none"},
 	}}
 	for at := time.Duration(0); at < length; at += period {

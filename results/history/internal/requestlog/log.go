@@ -259,8 +259,9 @@ func (l *Log) add(line int, r request) (row, error) {
 		l.omit(unselected)
 		return added, nil
 	}
-	s := bench.Sample{Due: start, Sent: bench.Never, Done: bench.Never, Key: r.label.key, Outcome: r.outcome, Class: bench.Main, User: r.user}
-	s.Expect = l.kinds.indexOf(r) // Each replaces it
+	s := bench.Sample{Due: start, Sent: bench.Never, Done: bench.Never, Outcome: r.outcome, Class: bench.Main, User: r.user}
+	s.SetLabel(r.label.key)
+	s.SetGuess(l.kinds.indexOf(r)) // until all kinds are known, when Each replaces it
 	if r.outcome != bench.Dropped {
 		s.Sent, s.Done, s.Session, s.Tries = start+r.connecting, end, uint64(l.rows+1), 1
 	}
@@ -281,9 +282,9 @@ func (l *Log) Each(base time.Duration, do func([]bench.Sample) error) error {
 			if l.failed.has(index) {
 				rows[i].Outcome = outcomeOf(false)
 			}
-			op := &l.kinds.operations[rows[i].Expect]
+			op := &l.kinds.operations[rows[i].Guess()]
 			rows[i].Kind = op.kind
-			rows[i].Expect = op.guess
+			rows[i].SetGuess(op.guess)
 			if !l.isRequest(index, &rows[i]) {
 				continue
 			}
@@ -297,7 +298,7 @@ func (l *Log) Each(base time.Duration, do func([]bench.Sample) error) error {
 		}
 		for i := range batch {
 			if shift(&batch[i], -base); l.Labels == nil {
-				batch[i].Key = 0
+				batch[i].SetLabel(0)
 			}
 		}
 		if err := do(batch); err != nil {

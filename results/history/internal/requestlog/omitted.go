@@ -73,7 +73,7 @@ func (l *Log) fail(r row) {
 
 // isRequest reports whether a stored row is a request of the selected run, now that all rows are known.
 func (l *Log) isRequest(index int, s *bench.Sample) bool {
-	label := l.labels.selected[s.Key-1]
+	label := l.labels.selected[s.Label()-1]
 	return !l.removed.has(index) && !label.silent && !label.repeats && !(l.redirects.has(index) && label.followsRedirects()) && l.selected.contains(index, s.Due)
 }
 
