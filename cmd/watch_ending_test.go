@@ -150,7 +150,7 @@ func TestWatchClosedPipe(t *testing.T) {
 func TestWatchCannotWrite(t *testing.T) {
 	clitest.Slow(t)
 	s, dir := standaloneRedis(t), filepath.Join(t.TempDir(), "run")
-	limited := []string{"-c", `ulimit -f 128; exec "$0" "$@"`, os.Args[0]}
+	limited := []string{"-c", `ulimit -f 64; exec "$0" "$@"`, os.Args[0]}
 	cmd := exec.CommandContext(t.Context(), "sh", append(limited, s.watch(dir, "--rate", "300", "--for", "10m")...)...)
 	out, _ := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() != exit.Usage || !strings.Contains(string(out), syscall.EFBIG.Error()) || !strings.Contains(string(out), "nines report "+dir) {

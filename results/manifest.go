@@ -51,9 +51,6 @@ type Manifest struct {
 
 	// Gaps are the trials whose results are missing. They are found whenever the results are opened.
 	Gaps []Gap `json:"-"`
-
-	// Columns documents summary.csv, which cannot hold comments.
-	Columns []Column `json:"summary_csv"`
 }
 
 // A Kernel records that a run was resumed on a different kernel, after a reboot.

@@ -58,10 +58,12 @@ var termStart = regexp.MustCompile(`(^|<=?|[^-]>=?|\sof\s)\s*(?:median\s*\(\s*)?
 // MigrateThresholds returns stored thresholds with today's names of metrics.
 func MigrateThresholds(stored []string) (all []string) {
 	for _, text := range stored {
-		if !strings.Contains(text, "outcome") { // its values are words, such as "out until healed"
-			for _, at := range slices.Backward(termStart.FindAllStringSubmatchIndex(text, -1)) {
-				text = text[:at[4]] + MigrateMetric(text[at[4]:at[5]]) + text[at[5]:]
-			}
+		terms := termStart.FindAllStringSubmatchIndex(text, -1)
+		if len(terms) > 0 && text[terms[0][4]:terms[0][5]] == "outcome" {
+			terms = nil // it is compared with words, such as "out until healed"
+		}
+		for _, at := range slices.Backward(terms) {
+			text = text[:at[4]] + MigrateMetric(text[at[4]:at[5]]) + text[at[5]:]
 		}
 		all = append(all, text)
 	}

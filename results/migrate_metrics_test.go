@@ -11,6 +11,7 @@ func TestMigrateThresholds(t *testing.T) {
 		"median(out_slo(a)) <= out_writes(b) + 10%":    "median(slo_outage(a)) <= write_downtime(b) + 10%",
 		"out(out) > 90% of out(fault=cut(a -> out))":   "full_downtime(out) > 90% of full_downtime(fault=cut(a -> out))",
 		"partial_outage(system=partial) < baseline":    "partial_outage(system=partial) < baseline",
+		"out(system=outcome-cache) < 1s":               "full_downtime(system=outcome-cache) < 1s",
 		"outcome = out until healed or out on healing": "outcome = out until healed or out on healing",
 	} {
 		if got := MigrateThresholds([]string{stored})[0]; got != want {

@@ -1,11 +1,5 @@
 package results
 
-// Column documents one column of summary.csv.
-type Column struct {
-	Name string `json:"name"`
-	Doc  string `json:"doc"`
-}
-
 // Wish is the direction in which a metric is better.
 type Wish int
 

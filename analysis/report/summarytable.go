@@ -51,7 +51,7 @@ func InvalidMetrics(s *analysis.Summary) []string { return newTrialRow(s).invali
 
 // A column is a column of summary.csv. It has one of the three functions.
 type column struct {
-	results.Column
+	Column
 	text   func(*trialRow) string
 	number func(*trialRow) float64 // NaN if there is none
 	flag   func(*trialRow) bool
@@ -171,8 +171,11 @@ func detailColumns() []column {
 	return all
 }
 
+// A Column documents one column of summary.csv.
+type Column struct{ Name, Doc string }
+
 // SummaryColumns documents summary.csv.
-func SummaryColumns() (all []results.Column) {
+func SummaryColumns() (all []Column) {
 	for _, c := range columns() {
 		all = append(all, c.Column)
 	}

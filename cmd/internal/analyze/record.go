@@ -38,7 +38,6 @@ func (c *Request) report(in source) (run *results.Run, sum analysis.Summary, err
 		Versions: results.BuildVersions(), Machine: results.ThisMachine("."), Started: time.Now(),
 		Trials: []results.Entry{{Trial: f.Trial, System: f.System, Repeat: f.Repeat, State: results.Planned}},
 	}
-	m.Columns = report.SummaryColumns()
 	if run, err = results.Create(c.Out, m); err != nil {
 		return nil, sum, exit.BadInput(err)
 	}

@@ -13,7 +13,6 @@ import (
 	"syscall"
 	"time"
 
-	"nines/analysis/report"
 	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/exit"
@@ -57,7 +56,6 @@ func Create(dir string, s *scenario.Scenario, m results.Manifest) (run *results.
 	m.ScenarioWarnings = assembly.Warnings(s)
 	m.Versions, m.Machine, m.Started = results.BuildVersions(), results.ThisMachine(dir), time.Now()
 	_, missing := os.Lstat(dir)
-	m.Columns = report.SummaryColumns()
 	run, err = results.Create(dir, m)
 	undo = func() bool {
 		if run == nil && missing == nil {

@@ -15,7 +15,6 @@ import (
 
 	"nines/adapters/existing/footprint"
 	"nines/adapters/server"
-	"nines/analysis/report"
 	"nines/bench"
 	"nines/bench/run/setup"
 	"nines/bench/trial"
@@ -86,7 +85,6 @@ func (v *session) create() error {
 	}
 	_, missing := os.Lstat(dir)
 	run, err := results.Create(dir, results.Manifest{
-		Columns:  report.SummaryColumns(),
 		Name:     "watch " + v.on.name,
 		Scenario: "# no scenario: nines watch probed an existing service\n",
 		Command:  v.secrets.HideArgs(append([]string{"nines"}, os.Args[1:]...)),

@@ -31,12 +31,13 @@ func Print(out io.Writer, what, name string, outside ...registry.System) error {
 		_, err := out.Write(file)
 		return err
 	}
+	if what == "metrics" && name == "" {
+		common := CommonMetrics()
+		return common.Print(out, "")
+	}
 	topic, err := Lookup(what, outside...)
 	if err != nil {
 		return err
-	}
-	if what == "metrics" && name == "" {
-		topic = CommonMetrics()
 	}
 	return topic.Print(out, name)
 }
