@@ -11,7 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"nines/adapters/protocol/null"
+	"nines/adapters/null"
 	"nines/bench"
 	"nines/testbed/support/property"
 	"nines/workloads"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"nines/adapters/protocol/null"
+	"nines/adapters/null"
 	"nines/bench"
 	"nines/workloads"
 )

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"nines/adapters/protocol/null"
+	"nines/adapters/null"
 	"nines/bench"
 	"nines/workloads"
 )

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/adapters/protocol/null"
+	"nines/adapters/null"
 	"nines/bench"
 )
 

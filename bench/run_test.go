@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"nines/adapters/protocol/null"
+	"nines/adapters/null"
 	"nines/bench"
 	"nines/testbed/support/golden"
 	"nines/workloads"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"nines/adapters/protocol/null"
+	"nines/adapters/null"
 	"nines/bench"
 )
 

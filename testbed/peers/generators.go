@@ -7,7 +7,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"nines/adapters/protocol/null"
+	"nines/adapters/null"
 	"nines/bench"
 	"nines/internal/humanize"
 	"nines/workloads"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"nines/adapters/host/inproc"
-	"nines/adapters/protocol/null"
+	"nines/adapters/null"
 	"nines/adapters/system"
 	"nines/bench"
 	"nines/bench/run/setup"
