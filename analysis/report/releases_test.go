@@ -70,6 +70,12 @@ const sameLeader = `detect_ms: <nil>`
 
 const ofRequests = `due|requests|ok|counts|throughput|good|(\w+_)?latency|response|service|lag|independent|weak|by_region|success|error_rate|user_uptime|(\w+_)?availability|downtime_(year_)?ms`
 
+// The ratios and percentiles of a fault included its healing, and a time until healing had an upper bound.
+const (
+	withHealing = `^summary\.csv\S*\.fault_|episodes\[\d+\]\.latency\.`
+	untilHealed = `^summary\.csv\S*(_upper_ms: \+Inf,|availability_lower: 0,|\.detect_ms: [\d.]+, was $)`
+)
+
 const lateRequests = `ending: degraded, was unharmed`
 
 const shortPauses = `csv\S*\.gaps:|gap_total_ms|(read|write)_downtime_ms|(gaps|\.out\w*|_reach\.\w+)\.(count|total_ms|list)|heal\.gap|_reach\.partial|heal_reach`
@@ -155,6 +161,7 @@ func TestReleasedResultsKeepTheirValues(t *testing.T) {
 				}
 				differences = slices.DeleteFunc(differences, regexp.MustCompile(meterFields).MatchString)
 				differences = slices.DeleteFunc(differences, isLongerSLOOutage)
+				differences = slices.DeleteFunc(differences, regexp.MustCompile(withHealing+"|"+untilHealed).MatchString)
 				differences = slices.DeleteFunc(differences, regexp.MustCompile(`summary\.json\.invalid_metrics`).MatchString) // summary.csv has them
 				if fields := corrected[release+"/"+name]; fields != "" {
 					differences = slices.DeleteFunc(differences, regexp.MustCompile(fields).MatchString)
@@ -222,6 +229,12 @@ func diff(path string, released, today any, within func(path string) float64) (d
 	switch was := released.(type) {
 	case map[string]any:
 		now, _ := today.(map[string]any)
+		if same, ok := now["requests_with_healing"]; ok && was["requests_with_healing"] == nil {
+			now["requests"] = same
+		}
+		if dependsOnHealing(was) && now != nil {
+			return nil
+		}
 		for key, value := range was {
 			if !slices.Contains(proseFields, key) {
 				differences = append(differences, diff(path+"."+key, value, now[key], within)...)
@@ -252,6 +265,14 @@ func diff(path string, released, today any, within func(path string) float64) (d
 		return []string{fmt.Sprintf("%s: %v, was %v", path, today, released)}
 	}
 	return nil
+}
+
+// dependsOnHealing reports whether an object describes the requests during or after a fault. Releases counted those of
+// its healing as during the fault.
+func dependsOnHealing(fields map[string]any) bool {
+	phase, _ := fields["phase"].(string)
+	isUnderFault := fields["on_hit"] != nil && fields["fault"] != nil
+	return isUnderFault || strings.HasPrefix(phase, "during") || strings.HasPrefix(phase, "after")
 }
 
 // isLaterImpact reports whether an element of a list is the impact of a validity check that releases before cb5e9d9f lacked.

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -81,7 +82,7 @@ func TestAvailabilityCanBeRecounted(t *testing.T) {
 		heading, want string
 	}{
 		"2 s of 20 s":            {[]analysis.Input{down}, "write availability", "90%"},
-		"only writes fail":       {[]analysis.Input{onlyWrites}, "write availability", "80%"},
+		"only writes fail":       {[]analysis.Input{onlyWrites}, "write availability", "≤ 80%"},
 		"no probe writes":        {[]analysis.Input{onlyReads}, "availability", "90%"},
 		"one outage in 4 trials": {[]analysis.Input{healthy, down, healthy, healthy}, "write availability", "97.5%"},
 		"no outage":              {[]analysis.Input{healthy}, "write availability", "over 99.80%"},
@@ -95,6 +96,33 @@ func TestAvailabilityCanBeRecounted(t *testing.T) {
 		}
 		if got := resultOf(t, all, 0, c.heading); got != c.want {
 			t.Errorf("%s: the %s is %q, want %q", name, c.heading, got, c.want)
+		}
+	}
+}
+
+func TestRowSaysThatAServiceDidNotRecover(t *testing.T) {
+	const s = time.Second
+	fault := killed(8*s, 12*s)
+	recovered, stuck := served(failing(8*s, 10*s), unchanged, fault), served(failing(8*s, 12*s), unchanged, fault)
+	for want, trials := range map[string][]analysis.Input{
+		"2.00 s":                             {recovered},
+		"≥ 4.00 s|did not recover by itself": {stuck},
+		"2.00 s (range 2.00 to ≥ 4.00)|1 of 3 did not recover by itself": {recovered, stuck, recovered},
+	} {
+		var all []analysis.Summary
+		for i, in := range trials {
+			in.Facts.Trial, in.Facts.Repeat = fmt.Sprint("x-", i+1), i+1
+			all = append(all, analyzed(in)...)
+		}
+		grid := render.Format(&summarize(all).Tables[1])
+		var cells []string
+		for i, heading := range grid.Headings {
+			if heading == "write downtime" || heading == "recovery" {
+				cells = append(cells, grid.Rows[0][i].String())
+			}
+		}
+		if got := strings.Join(cells, "|"); got != want {
+			t.Errorf("the row has %q, want %q", got, want)
 		}
 	}
 }

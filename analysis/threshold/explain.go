@@ -86,6 +86,8 @@ func (s *sample) whyUnbounded(t *Term) string {
 		return ""
 	case shard.DowntimeInDoubt(&s.trial.Facts) && t.needsEveryShard():
 		return whyPartial(s.trial)
+	case s.Doubt == metric.UntilHealed:
+		return "it did not end by itself before the fault was healed, so give the fault a longer for"
 	case s.overlapped:
 		return "the next fault began before the operation had finished"
 	case id == metric.FailedRequests && s.trial.Thinned != nil:

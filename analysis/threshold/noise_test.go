@@ -75,7 +75,7 @@ func (v service) measure(closed bool, stalls []record.Period, kind func(*analysi
 			Guarantees: results.Guarantees{Reads: "unchecked", Survives: results.DurableNever},
 		},
 		Samples: slices.Concat(load, v.requests(bench.Probe, false, stalls)),
-		Faults:  []bench.Interval{{Fault: "kill(n1)", Evidence: "killed", Start: v.down.From, Injected: v.down.From, HealFrom: 7 * time.Second, End: 7 * time.Second}},
+		Faults:  []bench.Interval{{Fault: "kill(n1)", Down: []string{"n1"}, Evidence: "killed", Start: v.down.From, Injected: v.down.From, HealFrom: 7 * time.Second, End: 7 * time.Second}},
 	}
 	if closed {
 		in.Facts.Arrivals = record.ClosedLoop

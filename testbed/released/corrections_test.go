@@ -1,7 +1,9 @@
 package released
 
 import (
+	"regexp"
 	"slices"
+	"strings"
 )
 
 // A correction reports whether a change is a wrong result of the last release that has been corrected.
@@ -10,10 +12,18 @@ type correction func(change) bool
 // corrections lists the results that may differ from those of the last release. Keep each entry as narrow as its
 // reason. If users must act on it, give the step in docs/upgrading.md.
 func corrections() []correction {
+	untilHealed := regexp.MustCompile(`downtime|outage|gap_|availability|goodput_(recovery|shortfall)|first_write|^detect|in_doubt|locked_key`)
+	ofRequests := regexp.MustCompile(`^latency_|_rate$|_ratio$`)
 	return []correction{
 		// The lead-in of each part of a trial improved the values of the whole. The values of injections and the exit
 		// codes were right.
 		func(c change) bool { return c.inParts && c.metric != "" && c.fault == "" },
+		// A time that ran until a fault was healed had an upper bound.
+		func(c change) bool { return c.is == string(inconclusive) && untilHealed.MatchString(c.metric) },
+		// The ratios and percentiles of a fault included the requests of its healing.
+		func(c change) bool {
+			return strings.HasPrefix(c.metric, "fault_") || c.fault != "" && ofRequests.MatchString(c.metric)
+		},
 	}
 }
 

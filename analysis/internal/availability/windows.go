@@ -202,8 +202,9 @@ func (t *trial) shares() []Share {
 	}
 	for _, f := range t.Spans {
 		phase := fmt.Sprintf("during %d %s", f.Index+1, f.Fault)
+		active := t.ActivePeriod(f)
 		for n, node := range t.AddressedNodes() {
-			add(Share{Node: node, Phase: phase}, t.DueIn(f.Start, f.End), func(s *bench.Sample) bool { return t.SentTo(s, n) })
+			add(Share{Node: node, Phase: phase}, t.DueIn(active.From, active.To), func(s *bench.Sample) bool { return t.SentTo(s, n) })
 		}
 	}
 	return out

@@ -11,17 +11,20 @@ import (
 // degraded reports whether more requests were late, or more failed, during a fault than the time before the first
 // fault explains.
 func (t *trial) degraded(f record.Span) bool {
-	end := f.End
+	active := t.ActivePeriod(f)
 	if t.isInstant(f) {
-		end = f.Limit
+		active = record.Period{From: f.Start, To: f.Limit}
 	}
 	before := t.DueIn(t.settledAt, t.UnaffectedUntil(t.HealthyUntil()))
-	during := t.DueIn(f.Start, end)
 	// A node that is down refuses its own clients, whatever the system does.
 	failedElsewhere := func(s *bench.Sample) bool {
 		return s.Outcome != bench.OK && !t.SentToAny(s, f.Nodes)
 	}
-	return moreFrequent(t.late, before, during) || moreFrequent(failedElsewhere, before, during)
+	worse := func(during record.Ops) bool {
+		return moreFrequent(t.late, before, during) || moreFrequent(failedElsewhere, before, during)
+	}
+	// The healing may do harm of its own, but must not dilute that of the fault.
+	return worse(t.DueIn(active.From, active.To)) || worse(t.DueIn(f.Start, f.End))
 }
 
 // late reports whether the system held a request beyond the deadline. The stalls of nines do not count.

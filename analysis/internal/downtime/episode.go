@@ -73,11 +73,20 @@ type Episode struct {
 	// SilentlyBehind is the time in which a watcher lacked an acknowledged write, and had no error.
 	SilentlyBehind *Stretches `json:"silently_behind,omitempty"`
 
-	// Requests counts the operations that were scheduled while the fault was active, from the
-	// start of its injection to the end of its healing. It is nil if the fault was not injected.
+	// Requests counts the operations that were scheduled while the fault was active: see
+	// [record.Load.ActivePeriod]. It is nil if the fault was not injected.
 	Requests *record.Counts `json:"requests,omitempty"`
 	// Latency covers those of them that succeeded. It has every percentile, however few they were.
 	Latency *speed.Quantiles `json:"latency,omitempty"`
+	// WithHealing counts those from the start of the injection to the end of healing. Only totals may use it, because
+	// a slow healing would dilute a ratio.
+	WithHealing *record.Counts `json:"requests_with_healing,omitempty"`
+
+	// Persists is set if the fault stayed in effect until it was healed, unlike a restart, so that its healing may have
+	// ended an outage.
+	Persists bool `json:"persists,omitempty"`
+	// PlannedOutage is set if it also had a fixed duration, at whose end no system could have served.
+	PlannedOutage bool `json:"planned_outage,omitempty"`
 
 	// Failed is set if the system did not complete what the fault asked of it, such as a leadership
 	// transfer. That is a result: Evidence describes it, and the episode counts.

@@ -19,6 +19,7 @@ func (t *trial) episodes(whole Probes) []Episode {
 	}
 	base := t.baseline()
 	doubts := t.byFault(t.doubts())
+	faults := nodestate.New(nodestate.Record{Nodes: t.Facts.Nodes, Faults: t.Faults})
 	for k, f := range t.MeasuredSpans() {
 		e := &all[f.Index]
 		p := whole.inEpisode(f)
@@ -29,11 +30,13 @@ func (t *trial) episodes(whole Probes) []Episode {
 		e.LeaderDown = t.StoppedLeader(f)
 		e.InDoubt = t.inDoubt(doubts[k])
 		e.Orphaned = t.orphaned(doubts[k], f.Nodes)
-		requests := t.DueIn(f.Start, min(f.End, t.End))
-		e.Requests = new(record.CountsOf(requests, t.Facts.Deadline))
-		e.Requests.Unfinished = t.UnfinishedIn(f.Start, min(f.End, t.End))
-		e.Latency = new(speed.LatencyOf(requests))
+		active := t.ActivePeriod(f)
+		e.Requests = new(t.CountsIn(active.From, active.To))
+		e.WithHealing = new(t.CountsIn(f.Start, min(f.End, t.End)))
+		e.Latency = new(speed.LatencyOf(t.DueIn(active.From, active.To)))
 		t.addOutages(e, f, p)
+		e.Persists = t.persists(f) && !(e.Unready && t.onlySlows(f)) // a slowdown does not explain an outage that preceded it
+		e.PlannedOutage = e.Persists && t.plansOutage(f, faults)
 		t.chargeOperations(e, f, p)
 		if p.application.gaps.Measured {
 			out, _, _ := downtimeOf([]outages{p.application}, f)

@@ -17,7 +17,7 @@ var catalog = sync.OnceValue(func() []Metric {
 		redundancyMetrics(), operations(), wrongResults(), messages(), holders(), watchers(), transactions(), inDoubt(), tuning(), costs())
 	for i, m := range all {
 		m.Group = cmp.Or(m.Group, flaws.All)
-		all[i] = m.overShards().overOperations().withSharedOutages().overMissing().withholding()
+		all[i] = m.overHealing().overShards().overOperations().withSharedOutages().overMissing().withholding()
 	}
 	all = append(all, availabilities(all)...)
 	for i, m := range all {

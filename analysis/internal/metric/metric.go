@@ -237,7 +237,7 @@ const (
 // reads.
 func (m Metric) FromTrial(read func(*analysis.Summary) Sample) Metric {
 	m.Trial, m.Episode = read, nil
-	return m.overShards().withholding()
+	return m.overHealing().overShards().withholding()
 }
 
 // WithheldIn reports whether the metric must not be shown or compared, because the trial shared the machine.

@@ -22,10 +22,10 @@ func operations() []Metric {
 			Unit:           Count,
 			Better:         results.Less,
 			Group:          flaws.Errors,
-			Definition:     "scheduled requests that were rejected, timed out or could not be sent; for a fault, while it was active",
+			Definition:     "scheduled requests that were rejected, timed out or could not be sent; for a fault, from its injection to the end of its healing",
 			Trial:          func(s *analysis.Summary) Sample { return failedRequests(s, &s.Counts) },
 			Episode: func(e *Episode) Sample {
-				x := failedRequests(e.Trial, e.Requests)
+				x := failedRequests(e.Trial, e.WithHealing)
 				x.Value = x.CensoredIf(x.Present() && e.Trial.Thinned != nil) // it counts only the sampled requests
 				return x
 			},

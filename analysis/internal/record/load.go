@@ -90,6 +90,13 @@ func (t *Load) countsOf(requests Ops) Counts {
 	return c
 }
 
+// CountsIn describes the requests that were due in [from, to).
+func (t *Load) CountsIn(from, to time.Duration) Counts {
+	c := CountsOf(t.DueIn(from, to), t.Facts.Deadline)
+	c.Unfinished = t.UnfinishedIn(from, to)
+	return c
+}
+
 // TimelineBin is the usual width of a bin of the timeline. A long or sparse trial has wider bins.
 const TimelineBin = 100 * time.Millisecond
 

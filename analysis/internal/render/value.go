@@ -250,7 +250,10 @@ func (f *formatter) uncertainty(v view.Value, signed bool) string {
 	case v.HasInterval():
 		f.intervals = true
 		return bound(v.Lo) + " to " + bound(v.Hi)
-	case f.spread == section.IntervalOrRange && v.N > 1 && v.Samples[0].Estimate < longest.Estimate:
+	case f.spread == section.IntervalOrRange && v.N > 1 && v.Samples[0].Estimate < longest.Estimate && !v.Samples[0].Censored:
+		if longest.Censored {
+			return "range " + bound(v.Samples[0].Estimate) + " to ≥ " + bound(longest.Estimate)
+		}
 		return "range " + bound(v.Samples[0].Estimate) + " to " + bound(longest.Estimate)
 	}
 	return ""
@@ -310,7 +313,7 @@ func legend(cells []section.Cell) (notes []string) {
 		notes = append(notes, "≥ and ≤ mark bounds: a shard that was not probed may have been worse.")
 	}
 	if has(func(c section.Cell, v view.Value) bool { return cutShort(v) && (v.Unit != metric.Ratio || c.Signed) }) {
-		notes = append(notes, "≥ A lower bound: the measurement ended before the true value was reached.")
+		notes = append(notes, "≥ A lower bound: the fault or measurement ended before the value was reached.")
 	}
 	if has(func(c section.Cell, v view.Value) bool {
 		return v.Censored && v.Unit == metric.Ratio && !c.Signed && !c.Complement
@@ -318,7 +321,7 @@ func legend(cells []section.Cell) (notes []string) {
 		notes = append(notes, "≥ The error rate is a lower bound: the log omits the requests that got no response.")
 	}
 	if has(func(c section.Cell, v view.Value) bool { return cutShort(v) && c.Complement && v.Estimate < 1 }) {
-		notes = append(notes, "≤ An upper bound: an outage had not ended when the measurement did.")
+		notes = append(notes, "≤ An upper bound: an outage lasted until its fault or the measurement ended.")
 	}
 	if has(func(_ section.Cell, v view.Value) bool { return v.Shared() > 0 }) {
 		notes = append(notes, "A shared outage is the downtime while this fault and a later one were active. The later fault has the whole outage, and totals count it once.")

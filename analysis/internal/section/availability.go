@@ -105,8 +105,7 @@ func failedWhileUp(errorRate view.Value, downtime float64) bool {
 func activeTime(in view.Injections) float64 {
 	var lengths []float64
 	for _, e := range in.Episodes {
-		end := min(float64(e.End), 1000*e.Trial.Facts.Duration.Seconds())
-		lengths = append(lengths, end-float64(e.Start))
+		lengths = append(lengths, float64(e.Healed()-e.Start))
 	}
 	return stats.Median(lengths)
 }

@@ -39,7 +39,7 @@ func userWindows(r *Report) Table {
 func byKind(r *Report) Table {
 	columns := func(kind string) []metric.Metric {
 		of := func(id metric.ID, read func(*analysis.KindOut) metric.Sample) metric.Metric {
-			return id.Metric().FromTrial(func(s *analysis.Summary) metric.Sample {
+			return id.Metric().OfKind(kind).FromTrial(func(s *analysis.Summary) metric.Sample {
 				if at := slices.IndexFunc(s.ByKind, func(k analysis.KindOut) bool { return k.Kind == kind }); at >= 0 {
 					return read(&s.ByKind[at])
 				}

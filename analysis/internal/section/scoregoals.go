@@ -43,7 +43,7 @@ func goalsOf(c *scorecard.Card, class *view.ScoreFaults) []goal {
 		yearGoal(),
 		failoverGoal(),
 		{name: "Follower crash, hot key", result: func(s *view.Score) view.Value { return s.Contention.FollowerCrash }},
-		{name: fmt.Sprintf("Sum of all %d faults", len(class.Rows)), needsLeader: true, result: (*view.Score).TotalOutage},
+		{name: fmt.Sprintf("Sum of all %d faults", len(class.Rows)), needsLeader: true, result: (*view.Score).TotalOutage, ranking: rankTotals},
 		latency,
 		{name: "Latency on a hot key", result: func(s *view.Score) view.Value { return s.Contention.P50 }},
 		capacity,
@@ -76,6 +76,15 @@ func yearCell(s *view.Score) Cell {
 	}
 	e := s.Steps.Year.Expected
 	return text(estimateText(e.Value, e.Extrapolated))
+}
+
+// rankTotals compares the sums of all faults as they were scheduled, although longer faults would raise some.
+func rankTotals([]view.Score) func(a, b *view.Score) bool {
+	return func(a, b *view.Score) bool {
+		x := a.TotalOutage()
+		x.Censored = false
+		return view.ClearlyBelow(x, b.TotalOutage())
+	}
 }
 
 // failoverGoal follows the ranking in the table of faults.

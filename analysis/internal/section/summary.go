@@ -225,12 +225,13 @@ func faultMetrics(run *view.Run, systems []*view.System, faults []view.Fault) []
 // their number.
 func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, short bool) Table {
 	downtime, shown := run.DowntimeMetric().Metric(), faultMetrics(run, systems, faults)
-	var firstWrites, otherShards []Cell
+	var firstWrites, otherShards, recoveries []Cell
 	unexplained := false
 	t := byFault("Faults", systems, faults, shown, func(s *view.System, f view.Fault, in view.Injections, cells []Cell) bool {
 		cells[0].Best = run.Wins(s, downtime.ID, f)
 		addAffected(in, shown, cells)
 		firstWrites = append(firstWrites, firstWriteCell(in))
+		recoveries = append(recoveries, recoveryCell(in, downtime))
 		otherShards = append(otherShards, value(in.Value(downtime.OfOtherShards())))
 		down := max(cells[0].Value.Estimate, cells[0].Value.Shared())
 		unexplained = unexplained || failedWhileUp(in.Value(metric.ErrorRate.Metric()), down/activeTime(in))
@@ -258,6 +259,7 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, s
 	if unexplained && slices.ContainsFunc(shown, func(m metric.Metric) bool { return m.ID == metric.ErrorRate }) {
 		t.note(errorsWithoutDowntime(run))
 	}
+	t.addRecoveries(recoveries)
 	if !hasHolders(run) { // a first write before the holder loses its lease says nothing about the recovery
 		t.addFirstWrites(firstWrites)
 	}

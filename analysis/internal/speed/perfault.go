@@ -8,9 +8,8 @@ import (
 	"nines/bench"
 )
 
-// Under describes how the load was served before the first fault, or during one fault from the start of
-// its injection to the end of its healing. It covers the operations that were due in that period,
-// whenever they completed.
+// Under describes how the load was served before the first fault, or in the [record.Load.ActivePeriod] of one
+// fault. It covers the operations that were due in that period, whenever they completed.
 type Under struct {
 	Fault   string        `json:"fault,omitempty"` // empty for the period before the first fault
 	Number  int           `json:"number"`          // the fault's number, from 1; 0 before the first fault
@@ -38,7 +37,8 @@ func (t *trial) perFaultService() []Under {
 	}
 	out := []Under{t.servedIn(0, t.UnaffectedUntil(t.Spans[0].Start), nil)}
 	for _, f := range t.Spans {
-		u := t.servedIn(f.Start, min(f.End, t.End), f.Nodes)
+		active := t.ActivePeriod(f)
+		u := t.servedIn(active.From, active.To, f.Nodes)
 		u.Fault, u.Number = f.Fault, f.Index+1
 		out = append(out, u)
 	}

@@ -58,7 +58,8 @@ func (p phase) of(t *trial) record.Ops {
 // phases returns "before" (the first fault), "during" (any fault) and "after" (the rest), which
 // partition the measured period. For each fault, numbered from 1, it adds phases such as "during 1
 // kill(leader)" and "after 1 kill(leader)", the second of which lasts until the next fault. A fault
-// lasts from the start of its injection, including operations in flight then, to the end of its healing.
+// lasts from the start of its injection, including operations in flight then, until its healing begins.
+// The phase of a single fault is its [record.Load.ActivePeriod].
 // With more than [record.ManyFaults], these phases are too short for percentiles and are omitted.
 func (t *trial) phases() []phase {
 	if len(t.Spans) == 0 {
@@ -73,18 +74,19 @@ func (t *trial) phases() []phase {
 		if from > covered {
 			after.ranges = append(after.ranges, record.Period{From: covered, To: from})
 		}
-		if f.End > covered {
-			during.ranges = append(during.ranges, record.Period{From: max(covered, from), To: f.End})
-			covered = f.End
+		if f.HealFrom > covered {
+			during.ranges = append(during.ranges, record.Period{From: max(covered, from), To: f.HealFrom})
+			covered = f.HealFrom
 		}
 		until := f.Limit
 		if until < t.End { // another fault follows
-			until = max(f.End, t.UnaffectedUntil(until))
+			until = max(f.HealFrom, t.UnaffectedUntil(until))
 		}
 		name := fmt.Sprintf("%d %s", f.Index+1, f.Fault)
+		active := t.ActivePeriod(f)
 		each = append(each,
-			phase{"during " + name, []record.Period{{From: from, To: f.End}}},
-			phase{"after " + name, []record.Period{{From: f.End, To: until}}})
+			phase{"during " + name, []record.Period{{From: t.UnaffectedUntil(active.From), To: active.To}}},
+			phase{"after " + name, []record.Period{{From: f.HealFrom, To: until}}})
 	}
 	after.ranges = append(after.ranges, record.Period{From: covered, To: t.End})
 	if len(t.Spans) > record.ManyFaults {

@@ -31,8 +31,8 @@ func TestSplits(t *testing.T) {
 	want := map[group]uint64{
 		{kind: "read"}: 800, {kind: "write"}: 800,
 		{node: "n1"}: 800, {node: "n2"}: 800,
-		{phase: "before"}: 400, {phase: "during"}: 500, {phase: "after"}: 700,
-		{phase: "during 1 a"}: 300, {phase: "after 1 a"}: 300,
+		{phase: "before"}: 400, {phase: "during"}: 400, {phase: "after"}: 800,
+		{phase: "during 1 a"}: 200, {phase: "after 1 a"}: 400,
 		{phase: "during 3 b"}: 200, {phase: "after 3 b"}: 400,
 	}
 	got := newTrial(in).splits()
@@ -73,7 +73,7 @@ func TestPhasesPartition(t *testing.T) {
 					t.Fatalf("%d ns is both %s and %s", s.Due, seen[s], p.name)
 				}
 				seen[s] = p.name
-				during := slices.ContainsFunc(faults, func(f bench.Interval) bool { return f.Start <= s.Due && s.Due < f.End })
+				during := slices.ContainsFunc(faults, func(f bench.Interval) bool { return f.Start <= s.Due && s.Due < f.HealFrom })
 				if during != (p.name == "during") {
 					t.Fatalf("%d ns is %q in %+v", s.Due, p.name, faults)
 				}

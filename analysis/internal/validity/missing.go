@@ -68,7 +68,7 @@ func (t *trial) checkMissing(c *checklist) {
 func (t *trial) periodOfRequests(p *metricPeriod) record.Period {
 	for _, f := range t.Spans {
 		if p.kind == duringEpisode && f.Index == p.episode {
-			return record.Period{From: f.Start, To: max(f.Start, f.End)}
+			return t.ActivePeriod(f)
 		}
 	}
 	if p.kind == wholeTrial {

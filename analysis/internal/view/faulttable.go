@@ -53,6 +53,8 @@ type FaultCell struct {
 	Good   Value // the fraction of good requests while the fault was active
 	Lost   Value // lost writes
 
+	scheduled Value // like Outage, but the healing of the fault makes it no lower bound
+
 	Injections  int    // those behind Outage
 	Recovered   int    // those of them in which the system was up when the fault ended
 	Slow        int    // the part of Recovered in which its writes still missed the deadline then
@@ -210,6 +212,7 @@ func newFaultCell(s *System, f Fault, outage metric.Metric) FaultCell {
 	in := s.Select(func(e *analysis.Episode) bool { return f.Is(e) || e.NA != "" && e.Fault == f.Spec })
 	c := FaultCell{
 		Outage:      in.Value(outage),
+		scheduled:   in.Value(outage.AsScheduled()),
 		Good:        in.Value(metric.FaultSuccessRatio.Metric()),
 		Lost:        in.Value(metric.LostWrites.Metric()),
 		Unsupported: in.Unsupported,
@@ -232,7 +235,7 @@ func newFaultCell(s *System, f Fault, outage metric.Metric) FaultCell {
 	if len(used) > 0 {
 		median := used[len(used)/2]
 		c.Trial = median.Trial
-		up := 1 - c.Outage.Estimate/float64(min(median.End, median.Until)-median.Start)
+		up := 1 - c.Outage.Estimate/float64(min(median.HealFrom, median.Until)-median.Start)
 		c.Degraded = up > 0.5 && c.Good.Estimate < up/2
 	}
 	for _, e := range in.Episodes {

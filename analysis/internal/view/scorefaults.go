@@ -121,17 +121,18 @@ func (s *Score) CellUnder(fault string) FaultCell {
 }
 
 // TotalOutage adds up the system's column in the table of faults. The ends of its interval are the sums of those of the
-// cells, which makes it wider than a confidence interval. It is absent unless every cell can be ranked.
+// cells, which makes it wider than a confidence interval. It is absent unless every cell can be ranked. It is a lower
+// bound if a cell is, but its interval is that for faults of the scheduled lengths: few systems recover from all.
 func (s *Score) TotalOutage() Value {
 	total := Exact(metric.Milliseconds, 0)
 	total.Lo, total.Hi = 0, 0
 	for _, c := range s.FaultCells() {
-		v := c.Outage
+		v := c.scheduled
 		unranked := c.NoLeader || c.Status() != Valid || c.Lost.Estimate > 0
 		if unranked || !v.Present() || !v.HasInterval() {
 			return Absent(metric.NotApplicable)
 		}
-		total.Value = total.Map(func(sum float64) float64 { return sum + v.Estimate })
+		total.Value = total.Map(func(sum float64) float64 { return sum + v.Estimate }).CensoredIf(c.Outage.Censored)
 		total.Lo += v.Lo
 		total.Hi += v.Hi
 	}

@@ -62,7 +62,10 @@ func (b Behavior) Summary() analysis.Summary {
 			Guarantees: results.Guarantees{Reads: "none", Survives: results.DurableNever},
 		},
 		Samples: slices.Concat(b.history(bench.Main, loadPeriod), b.history(bench.Probe, probePeriod)),
-		Faults:  []bench.Interval{{Fault: "kill(n1)", Evidence: "killed", Start: faultAt, Injected: faultAt, HealFrom: faultAt + time.Second, End: faultAt + time.Second}},
+		Faults: []bench.Interval{{
+			Fault: "kill(n1)", Down: []string{"n1"}, Evidence: "killed",
+			Start: faultAt, Injected: faultAt, HealFrom: faultAt + time.Second, End: faultAt + time.Second,
+		}},
 	}
 	s := analysis.Analyze(in, analysis.Options{})
 	s.Valid, s.Gates, s.Verdict = !b.Invalid, nil, b.Verdict

@@ -11,7 +11,8 @@ import (
 // A tally counts the thresholds that passed before a change, and those that were refused before and after it.
 type tally struct{ passed, refused int }
 
-// More failures, hidden rows, a wider window, weaker evidence or a stricter quorum never make a threshold pass.
+// More failures, hidden rows, a wider window, weaker evidence, a stricter quorum or a slower recovery never make a
+// threshold pass.
 func TestWorseIsNeverBetter(t *testing.T) {
 	const ( // seeds of rare cases
 		failoverOutlastsRepair     = 919864439
@@ -30,6 +31,7 @@ func TestWorseIsNeverBetter(t *testing.T) {
 		{"projected runs", worseRun, 4, 50, []uint64{failoverOutlastsRepair}},
 		{"projected outages", worseOutages, 4, 50, nil},
 		{"quorums", stricterQuorum, 60, 1000, nil},
+		{"recoveries", slowerRecovery, 30, 300, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var count tally

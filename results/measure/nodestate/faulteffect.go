@@ -34,9 +34,14 @@ func RemainderOf(f *results.Facts, v *bench.Interval) *Remainder {
 	if v.NA != "" || v.Error != "" {
 		return nil
 	}
+	return RemainderIn(f, v, During(f.Nodes, v))
+}
+
+// RemainderIn is like [RemainderOf] for a state to which other faults may have contributed.
+func RemainderIn(f *results.Facts, v *bench.Interval, state State) *Remainder {
 	groups := groupsOf(f, v.Leaders)
 	e := &Remainder{Roles: rolesOf(f, v, groups), Picked: v.Picked, Selection: selectionOf(f, v)}
-	sides := During(f.Nodes, v).Sides() // any path counts, because what is not known counts for the system
+	sides := state.Sides() // any path counts, because what is not known counts for the system
 	for _, g := range groups {
 		for _, side := range sides {
 			own := slices.DeleteFunc(slices.Clone(side), func(n string) bool { return !slices.Contains(g.Nodes, n) })
