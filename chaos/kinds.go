@@ -41,6 +41,8 @@ type kind struct {
 	// minDuration returns the time that the fault must exceed to reach its second phase. If it is nil,
 	// any duration is accepted.
 	minDuration func(amount) time.Duration
+	// interval, if set, returns the argument that healing cuts short. The fault is injected all the same.
+	interval func(amount) time.Duration
 	// check returns an error if the fault cannot be injected at these nodes of a cluster of n. It may
 	// be nil.
 	check func(f *fault, on [][]int, n int) error

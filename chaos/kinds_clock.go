@@ -1,5 +1,7 @@
 package chaos
 
+import "time"
+
 // clockKinds are the clock faults. skew and strobe do not affect a node that uses only timers, and drift
 // does not affect one whose timers are independent of the injected clock.
 var clockKinds = []kind{
@@ -21,8 +23,9 @@ var clockKinds = []kind{
 			{"200ms", "size of each jump", "more than 0s"},
 			{"50ms", "time between jumps", "at least 1ms"},
 		},
-		measure: offsetAndPeriod,
-		inject:  strobeClocks,
+		measure:  offsetAndPeriod,
+		interval: func(a amount) time.Duration { return a.every },
+		inject:   strobeClocks,
 		search: search{
 			Weight: 1, Role: RoleClock,
 			Args: func(r *draw) string { return joinArgs(r.One(), r.Around(0.1, 10), r.Period()) },

@@ -39,7 +39,7 @@ var processKinds = []kind{
 			{"1s", "how long each node stays down; by default it starts again immediately", "more than 0s"},
 			{"upgrade", "the release that the nodes start with", "upgrade for that of the setting upgrade-to, or rollback for the original one"},
 		}, procedureParams),
-		rolling: true, graceful: CanStop, measure: period, options: restartOptions,
+		rolling: true, graceful: CanStop, measure: period, options: restartOptions, interval: firstChange,
 		inject: restartNodes,
 		class:  class{Restart: bench.AfterPowerLoss},
 		search: search{Weight: 2, Role: RoleProcess, Args: (*draw).Some},
@@ -48,7 +48,7 @@ var processKinds = []kind{
 		Name: "crash-loop", Needs: CanKill, Usage: []string{"crash-loop(T, 500ms)"}, Example: "crash-loop(follower, 500ms)",
 		Does:    "Kill and restart nodes repeatedly",
 		Params:  []Param{{"500ms", "uptime before each kill", "at least 1ms"}},
-		measure: duration, minAmount: time.Millisecond,
+		measure: duration, minAmount: time.Millisecond, interval: firstChange,
 		inject: crashLoop,
 		class:  class{Restart: bench.AfterPowerLoss},
 		search: search{

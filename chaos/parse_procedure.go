@@ -60,7 +60,7 @@ func (c *checker) trigger(f *fault, at faultexpr.At) {
 	c.inTrigger = true
 	t.fault, t.lasts = c.together(at.Fault), c.lasts(at.Stage, triggerUsage)
 	c.inTrigger = false
-	if part, least := tooShort(t.fault, t.lasts); part != nil && t.lasts > 0 {
+	if part, least := tooShort(t.fault, t.lasts, (*fault).firstPhase); part != nil && t.lasts > 0 {
 		c.fail(at.Keyword.Pos, "for %v: %s may make its first change only after %v: want more than that", t.lasts, part, least)
 	}
 	f.trigger = t

@@ -107,7 +107,7 @@ func (s Step) Problems(within time.Duration) []Problem {
 	if text := s.holdProblem(); text != "" {
 		complain("hold", "%s", text)
 	}
-	if part, least := tooShort(s.Fault, s.For); part != nil && s.For > 0 {
+	if part, least := tooShort(s.Fault, s.For, (*fault).firstPhase); part != nil && s.For > 0 {
 		complain("for", "%v: %s may make its first change only after %v: want more than that", s.For, part, least)
 	}
 	if len(list) > 0 {

@@ -81,36 +81,44 @@ func (t *timetable) summary() string {
 	return ", in " + humanize.Count(t.applied, "phase")
 }
 
-// tooShort returns a part of the fault that would be healed before its second phase, and the duration
+// firstPhase returns the time that the fault must exceed to reach its second phase, or 0 if it has none.
+func (f *fault) firstPhase() time.Duration {
+	if f.kind.minDuration == nil {
+		return 0
+	}
+	return f.kind.minDuration(f.amount)
+}
+
+// tooShort returns a part of the fault that would be healed before it has had the time that it needs, and the duration
 // that it must exceed. It returns nil if there is no such part.
-func tooShort(f Fault, within time.Duration) (part Fault, least time.Duration) {
+func tooShort(f Fault, within time.Duration, needs func(*fault) time.Duration) (part Fault, least time.Duration) {
 	switch f := f.(type) {
 	case sequence:
 		if f.problem(within) != "" {
 			return nil, 0
 		}
 		for i, share := range f.durations(within) {
-			if part, least := tooShort(f[i].fault, share); part != nil {
+			if part, least := tooShort(f[i].fault, share, needs); part != nil {
 				return part, least
 			}
 		}
 	case eachOf:
-		return tooShort(oneOf(f), within)
+		return tooShort(oneOf(f), within, needs)
 	case oneOf:
 		for _, alternative := range f {
-			if part, least := tooShort(alternative, within); part != nil {
+			if part, least := tooShort(alternative, within, needs); part != nil {
 				return part, least
 			}
 		}
 	default:
 		for _, p := range partsOf(f) {
-			if p.kind.minDuration != nil && within <= p.kind.minDuration(p.amount) {
-				return f, p.kind.minDuration(p.amount)
+			if least := needs(p); least > 0 && within <= least {
+				return f, least
 			}
 			if p.trigger == nil || p.trigger.lasts > 0 { // the parser has checked a trigger's own duration
 				continue
 			}
-			if part, least := tooShort(p.trigger.fault, within); part != nil {
+			if part, least := tooShort(p.trigger.fault, within, needs); part != nil {
 				return part, least
 			}
 		}

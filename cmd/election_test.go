@@ -25,9 +25,13 @@ func runElection(t *testing.T, system string, lease, duration time.Duration, fau
 	clitest.Slow(t)
 	needsSystem(t, system)
 	dir = filepath.Join(t.TempDir(), "run")
+	timing := "timing="
+	if system == "etcd" { // the others have timeouts of their own
+		timing += "{heartbeat: 200ms, election: 2s}"
+	}
 	out, errs, code := nines(t, "run", "leases", "--out", dir, "--systems", system, "--duration", duration.String(), "--rate", "20",
 		"--set", "matrix=", "--set", "workload.lease="+lease.String(), "--set", "faults="+faults, "--set", "warmup=1s", "--set", "probes.rate=4",
-		"--set", "load.deadline=2s", "--set", "timing={heartbeat: 200ms, election: 2s}", "--set", "settle=2m")
+		"--set", "load.deadline=2s", "--set", timing, "--set", "settle=2m")
 	s = completedTrial(t, dir, system+"-1", code, out+errs, tooShortForP99)
 	if !checkPassed(&s, "fenced") || s.Verdict != analysis.VerdictOK {
 		t.Errorf("checks %+v", s.Checks)

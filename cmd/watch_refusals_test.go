@@ -44,6 +44,8 @@ func TestWatchRefuses(t *testing.T) {
 		{"--exec", "true | false"},
 		{"--exec", "true", "--load", "5"},
 		{"--exec", "true", "--lost"},
+		{"--exec", "true", "--accept-unknown-quota"},
+		{"--exec", "true", "--least", "5s", "--for", "2s"},
 		{"--exec", "true", "--exec", "false"},
 		{"--http", "http://" + closed, "--header", "Bearer madeup"},
 		{"--http", "http://" + closed, "--data", "x", "--read-only"},

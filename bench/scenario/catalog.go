@@ -20,12 +20,16 @@ type Catalog struct {
 	Links         []string // link profiles
 	// Policy validates a load-balancing policy for a number of nodes.
 	Policy func(policy string, nodes int) error
+	// PolicyTime, if set, returns how long a policy's own timeouts and pauses can hold up an operation.
+	PolicyTime func(policy string) time.Duration
 	// SharedPolicy, if set, returns an error if a valid policy must not be used on a cluster that has other users.
 	SharedPolicy func(policy string) error
 	// Threshold, if set, validates a threshold of an otherwise valid scenario.
 	Threshold func(text string, s *Scenario) error
 	// IgnoredDefaults, if set, returns a note for each field that is stated with its default value, and has no effect.
 	IgnoredDefaults func(s *Scenario, stated func(field string) bool) []string
+	// Idle, if set, returns the fields that have no effect on any trial. The parser refuses those that are a mistake.
+	Idle func(s *Scenario) []IdleField
 	// File, if set, returns the system that the text of a system file describes. Each line of its error
 	// starts with a position in the file.
 	File func(path string, text []byte) (SystemEntry, error)

@@ -47,6 +47,7 @@ func (d *decoder) complete(s *Scenario, fields []field) {
 	d.limitProbes(s)
 	d.completeShape(s)
 	d.checkShape(s)
+	d.completeAbandon(s)
 	if d.anyBad("load.schedule") && !d.given("load.rate") {
 		d.bad["load.rate"] = true // it comes from the schedule, whose error is already reported
 	}
@@ -197,7 +198,7 @@ func (d *decoder) checkLoad(s *Scenario) {
 	if d.ok("load.deadline", "load.abandon") && l.Abandon < l.Deadline {
 		d.failf("load.abandon", "clients would time out after %s, before the deadline of %s: want at least the deadline", humanize.Span(l.Abandon), humanize.Span(l.Deadline))
 	}
-	if d.cat.Policy != nil && d.ok("load.policy", "nodes") && !s.lacksSystem() {
+	if d.cat.Policy != nil && !d.checked && d.ok("load.policy", "nodes") && !s.lacksSystem() {
 		if err := d.cat.Policy(l.Policy, slices.Min(d.clusterSizes(s))); err != nil {
 			d.failf("load.policy", "%w", err)
 		}

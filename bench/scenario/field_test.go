@@ -125,6 +125,7 @@ func TestDocumentedDefaultsAreTheParsers(t *testing.T) {
 		"cpu.per_request":  {preset, "the preset's", goTCPPerRequest.String()},
 		"cpu.per_kib":      {preset, "the preset's", goTCPPerKiB.String()},
 		"duration":         {episodes, "long enough", "41.3s"},
+		"load.abandon":     {plain + ", load: {deadline: 20s}", "long enough", "20s"},
 		"load.rate":        {existing, "`0`", "0"},
 		"workload.name":    {"systems: broker", "`messages`", "messages"},
 		"workload.preload": {existing, "`off`", "off"},

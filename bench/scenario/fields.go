@@ -57,7 +57,7 @@ func trialFields(s *Scenario, cat *Catalog) []field {
 		about:      "Length of the measured period. With `episodes` it is an upper limit.",
 		otherNames: "runtime length",
 		codec:      duration(&s.Duration, time.Millisecond),
-		byDefault:  is(&s.Duration, 20*time.Second).or("long enough for all episodes"),
+		byDefault:  is(&s.Duration, 20*time.Second).or("long enough for all episodes, or for one ramp, burst or wave of the load"),
 	}, {
 		name:      "warmup",
 		about:     "Time under load before the measured period.",

@@ -66,7 +66,7 @@ func clusterFields(s *Scenario, cat *Catalog) []field {
 	}, {
 		name: "leader",
 		about: "The first leader: a node such as `n2`, `central` for the node with the lowest mean round-trip time, " +
-			"or `elected` to leave it to the system. Ignored on an existing cluster.",
+			"or `elected` to leave it to the system. It does not apply to an existing cluster.",
 		codec:     unlessZero(&s.Leader, label(&s.Leader)),
 		byDefault: is(&s.Leader, "").called("`central` if the links are unequal, otherwise `elected`"),
 	}, {

@@ -74,7 +74,7 @@ func loadFields(s *Scenario) []field {
 		about:      "Client timeout, counted from the scheduled send time.",
 		otherNames: "timeout client_timeout request_timeout",
 		codec:      duration(&l.Abandon, time.Microsecond),
-		byDefault:  is(&l.Abandon, 10*time.Second),
+		byDefault:  is(&l.Abandon, 10*time.Second).or("long enough for the deadline and all attempts of `load.policy`"),
 		condition:  true,
 	}, {
 		name:      "policy",

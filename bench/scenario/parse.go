@@ -105,6 +105,7 @@ func parse(from origin, cat Catalog, sets []Set) (s *Scenario, unsupported, errs
 	}
 	if from.whole != nil {
 		d.checkWhole(from.whole)
+		d.checkIdle(from)
 	}
 	if len(s.Matrix) == 0 && !from.cell { // expandMatrix collects those of a cell
 		s.derived = nil

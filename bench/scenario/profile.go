@@ -113,12 +113,41 @@ func (d *decoder) shapesGiven() (names []string) {
 // of a schedule becomes the load's rate.
 func (d *decoder) completeShape(s *Scenario) {
 	l := &s.Load
+	if cycle := l.cycle(); cycle > s.Duration {
+		derive(d, s, "duration", &s.Duration, cycle)
+	}
 	if l.Ramp != nil && !d.given("load.ramp.over") {
 		l.Ramp.Over = s.Duration
 		s.derived = append(s.derived, "load.ramp.over")
 	}
 	if len(l.Schedule) > 0 && !d.given("load.rate") {
 		l.Rate, l.OfKnee = l.Schedule[0].PerSecond, l.Schedule[0].OfKnee
+	}
+}
+
+// cycle returns how long the rate takes to go through its shape once, or 0 if that follows from the duration.
+func (l *Load) cycle() time.Duration {
+	switch {
+	case l.Ramp != nil:
+		return l.Ramp.Over
+	case l.Burst != nil:
+		return l.Burst.Every
+	case l.Diurnal != nil:
+		return l.Diurnal.Period
+	}
+	return 0
+}
+
+// completeAbandon raises the default client timeout if it would cut off the deadline, or the attempts of the policy. The
+// last attempt has until the deadline to succeed.
+func (d *decoder) completeAbandon(s *Scenario) {
+	l := &s.Load
+	needed := l.Deadline
+	if d.cat.PolicyTime != nil {
+		needed += d.cat.PolicyTime(l.Policy)
+	}
+	if needed > l.Abandon {
+		derive(d, s, "load.abandon", &l.Abandon, min(needed, maxDuration))
 	}
 }
 

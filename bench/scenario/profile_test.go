@@ -31,7 +31,7 @@ func TestShapes(t *testing.T) {
 		{"knee: {etcdraft: 10000}, schedule: [{at: 0s, rate: 5% of knee}, {at: 10s, rate: 60% of knee}]", bench.Profile{Rate: 500, Schedule: schedule}, 6000},
 		{"rate: 100, max_in_flight: 7, ramp: {to: 2000}", bench.Profile{Rate: 100, Ramp: ramp(2000, 20*time.Second)}, 7},
 	} {
-		s, err := Parse("f.yaml", []byte("systems: etcdraft\nload: {abandon: 1s, "+c.load+"}"), fakeCatalog())
+		s, err := Parse("f.yaml", []byte("systems: etcdraft\nduration: 20s\nload: {abandon: 1s, "+c.load+"}"), fakeCatalog())
 		if err != nil {
 			t.Error(err)
 			continue

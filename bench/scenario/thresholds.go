@@ -25,7 +25,7 @@ func threshold(p *string) codec {
 
 // checksWhole reports whether the catalog has a check that needs all cells of a scenario.
 func (c *Catalog) checksWhole(s *Scenario) bool {
-	return c.IgnoredDefaults != nil || c.Threshold != nil && len(s.Thresholds) > 0
+	return c.IgnoredDefaults != nil || c.Idle != nil || c.Threshold != nil && len(s.Thresholds) > 0
 }
 
 func (d *decoder) checkWhole(s *Scenario) {

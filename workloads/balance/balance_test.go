@@ -31,6 +31,9 @@ func TestParseAndPrint(t *testing.T) {
 		"random + retry(timeout=none, writes=rejected)":                      "random + retry",
 		"pinned(n2)+retry(to=same,budget=2.5%,tries=9)":                      "pinned(n2) + retry(tries=9, budget=2.5%, to=same)",
 		"random + hedge(after=p99.9) + retry (cap=20ms)":                     "random + retry(cap=20ms) + hedge(after=p99.9)",
+		"random + retry(backoff=8s, cap=8s)":                                 "random + retry(backoff=8s)",
+		"random + retry(backoff=8s, cap=1s)":                                 "random + retry(backoff=8s, cap=1s)",
+		"random + retry(backoff=1ms, cap=1ms)":                               "random + retry(cap=1ms)",
 		"random + hedge(budget=100%, after=20ms)":                            "random + hedge(after=20ms, budget=100%)",
 	} {
 		p, err := Parse(text)
@@ -86,6 +89,20 @@ func TestParseErrors(t *testing.T) {
 	} {
 		_, err := Parse(text)
 		messages.Error(t, text, err)
+	}
+}
+
+func TestDefaultCapNeverLowersTheBackoff(t *testing.T) {
+	for settings, want := range map[string]time.Duration{ // the two pauses of three tries
+		"backoff=8s":          16 * time.Second,
+		"backoff=8s, cap=10s": 18 * time.Second,
+		"backoff=800ms":       1800 * time.Millisecond,
+		"cap=1ms":             2 * time.Millisecond,
+	} {
+		p, err := Parse("random + retry(" + settings + ")")
+		if err != nil || p.Check() != nil || p.Longest() != want {
+			t.Errorf("%s: pauses of up to %v, want %v: %v, %v", settings, p.Longest(), want, err, p.Check())
+		}
 	}
 }
 

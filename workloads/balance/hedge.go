@@ -20,6 +20,14 @@ type Hedge struct {
 
 func defaultHedge() Hedge { return Hedge{Quantile: 0.95, Budget: 0.1} }
 
+// Hedge returns the policy's settings for hedges, and whether it sends any.
+func (p Policy) Hedge() (Hedge, bool) {
+	if p.hedge == nil {
+		return Hedge{}, false
+	}
+	return *p.hedge, true
+}
+
 // settings lists the settings in the order in which they are printed.
 func (h *Hedge) settings() []setting {
 	return []setting{

@@ -40,7 +40,7 @@ var additions = [...]Kind{
 	{Name: "avoid", Usage: "+ avoid", Does: "Skip unhealthy nodes (a circuit breaker). A node is unhealthy if it rejects a request or stops responding. After a delay, one " +
 		"operation is sent to it as a test"},
 	{Name: "retry", Usage: "+ retry", Does: "Retry reads, and operations that definitely had no effect. The pause is random, up to backoff, which doubles with each retry " +
-		"up to cap. budget limits retries to a fraction of all operations, or is none. timeout ends the wait for each attempt, and cancel=on also cancels it. writes=all also repeats writes whose outcome is unknown"},
+		"up to cap, which by default is at least backoff. budget limits retries to a fraction of all operations, or is none. timeout ends the wait for each attempt, and cancel=on also cancels it. writes=all also repeats writes whose outcome is unknown"},
 	{Name: "hedge", Usage: "+ hedge", Does: "Send a slow read to a second node too. The first response wins. after is a percentile of recent read latencies, or a duration " +
 		"such as 20ms. budget limits hedges to a fraction of all reads"},
 }

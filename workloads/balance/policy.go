@@ -41,6 +41,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"nines/internal/suggest"
 )
@@ -81,6 +82,27 @@ func parse(text string) (Policy, error) {
 		}
 	}
 	return p, nil
+}
+
+// Check returns an error if one setting cancels another. [Parse] accepts such a policy, because stored runs may have one.
+func (p Policy) Check() error {
+	switch r := p.Retry(); {
+	case r.Cap < r.Backoff:
+		return fmt.Errorf("retry: cap=%v limits every pause, so backoff=%v has no effect: remove cap, or raise it to at least the backoff", r.Cap, r.Backoff)
+	case r.Backoff == 0 && r.Cap != 0 && r.Cap != r.defaults().Cap:
+		return fmt.Errorf("retry: cap=%v has no effect, because backoff=0s makes no pause: remove one of them", r.Cap)
+	case r.Cancel && r.Timeout == 0:
+		return errors.New("retry: cancel=on has no effect, because no attempt times out: add a timeout, such as timeout=1s, or remove it")
+	case p.hedge != nil && r.Timeout > 0 && p.hedge.After >= r.Timeout:
+		return fmt.Errorf("hedge: after=%v has no effect, because an attempt times out after %v: want a delay below that timeout", p.hedge.After, r.Timeout)
+	}
+	return nil
+}
+
+// Longest returns how long the policy's own timeouts, pauses and delays can hold up an operation.
+func (p Policy) Longest() time.Duration {
+	h, _ := p.Hedge()
+	return max(p.Retry().Longest(), h.After)
 }
 
 // needsFeedback reports whether the policy reacts to the results of requests, by avoiding nodes,

@@ -27,6 +27,32 @@ func defaultRetry() Retry {
 	return Retry{Tries: 3, Backoff: 5 * time.Millisecond, Cap: time.Second, Budget: 0.1}
 }
 
+// defaults returns the defaults that go with r's settings: that of backoff yields to a lower cap, and that of cap to a
+// higher backoff.
+func (r *Retry) defaults() Retry {
+	d := defaultRetry()
+	d.Backoff, d.Cap = min(d.Backoff, r.Cap), max(d.Cap, r.Backoff)
+	return d
+}
+
+// complete sets the defaults that depend on the given settings.
+func (r *Retry) complete(given map[string]bool) {
+	d := r.defaults()
+	if !given["backoff"] {
+		r.Backoff = d.Backoff
+	}
+	if !given["cap"] {
+		r.Cap = d.Cap
+	}
+}
+
+// IdleRetry reports whether the policy allows no retry, and yet asks for pauses or a budget, or for nothing at all. One
+// try is good only for its timeout.
+func (p Policy) IdleRetry() bool {
+	r, d := p.retry, defaultRetry()
+	return r != nil && r.Tries == 1 && (r.Timeout == 0 || r.Backoff > d.Backoff || r.Cap != d.Cap || r.Budget != d.Budget)
+}
+
 // settings lists the settings in the order in which they are printed.
 func (r *Retry) settings() []setting {
 	return []setting{
@@ -99,6 +125,6 @@ func (r *Retry) next(node, nodes int) int {
 
 // String returns r in the syntax of [Parse].
 func (r *Retry) String() string {
-	defaults := defaultRetry()
+	defaults := r.defaults()
 	return "retry" + formatSettings(r.settings(), defaults.settings())
 }

@@ -48,14 +48,18 @@ func (p *Policy) add(text string) error {
 	if twice {
 		return fmt.Errorf("%s is given twice", name)
 	}
-	if err := readSettings(rest, settings); err != nil {
+	given := make(map[string]bool)
+	if err := readSettings(rest, settings, given); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
+	}
+	if name == "retry" {
+		p.retry.complete(given)
 	}
 	return nil
 }
 
-// readSettings parses the optional parenthesized list after an addition's name.
-func readSettings(text string, settings []setting) error {
+// readSettings parses the optional parenthesized list after an addition's name, and adds the names in it to given.
+func readSettings(text string, settings []setting, given map[string]bool) error {
 	if text == "" {
 		return nil
 	}
@@ -63,7 +67,6 @@ func readSettings(text string, settings []setting) error {
 	if !ok || text[0] != '(' {
 		return errors.New("want a closing parenthesis at the end")
 	}
-	given := make(map[string]bool)
 	for item := range strings.SplitSeq(list, ",") {
 		name, value, ok := strings.Cut(item, "=")
 		name, value = strings.TrimSpace(name), strings.TrimSpace(value)

@@ -113,7 +113,7 @@ func (w *warnings) idleUpgrades(s *scenario.Scenario) {
 	}
 	for i := range len(idle) {
 		if idle[i] {
-			w.inRun(fmt.Sprintf("systems[%d].%s", i, UpgradeTo),
+			w.idleInRun(s, fmt.Sprintf("systems[%d].%s", i, UpgradeTo),
 				"it has no effect, because no fault upgrades a node: want a fault such as restart(rolling, graceful, upgrade)")
 		}
 	}

@@ -14,10 +14,23 @@ import (
 // before it takes effect, nothing in the run uses it, or its unit is probably wrong. It looks only at the
 // values, so a recorded scenario gets the same warnings as its file. The notes of a built-in scenario come first.
 func Warnings(s *scenario.Scenario) []string {
-	if HostOf(s.Host, "").Simulated { // each control has its own load and faults
-		return s.Notes
+	return slices.Concat(s.Notes, warningsAbout(s).lines(len(s.Cells())))
+}
+
+// IdleFields implements [scenario.Catalog].Idle. [Warnings] reports those that the parser accepts.
+func IdleFields(s *scenario.Scenario) (fields []scenario.IdleField) {
+	for _, w := range warningsAbout(s) {
+		if w.idle == len(s.Cells()) {
+			fields = append(fields, scenario.IdleField{Path: w.field, Text: w.text})
+		}
 	}
-	var all warnings
+	return fields
+}
+
+func warningsAbout(s *scenario.Scenario) (all warnings) {
+	if HostOf(s.Host, "").Simulated { // each control has its own load and faults
+		return nil
+	}
 	all.unusedFields(s)
 	all.idleSystems(s)
 	all.fixedSizes(s)
@@ -30,16 +43,18 @@ func Warnings(s *scenario.Scenario) []string {
 			all.retries(c.Scenario)
 			all.rejections(c.Scenario)
 		}
+		all.settings(c.Scenario)
 		all.faults(c.Scenario)
 		all.fractions(c.Scenario)
 	}
-	return slices.Concat(s.Notes, all.lines(len(s.Cells())))
+	return all
 }
 
 // A warning says what is wrong with a field, and what would be right.
 type warning struct {
 	field, text string
 	cells       int // the number of matrix cells in which the field has a problem; 0 if it concerns the whole run
+	idle        int // the number of matrix cells in which it has no effect at all
 }
 
 type warnings []warning
@@ -49,14 +64,26 @@ func (w *warnings) inRun(field, format string, args ...any) {
 	*w = append(*w, warning{field: field, text: fmt.Sprintf(format, args...)})
 }
 
-// inCell adds a warning about one cell. The first cell with a problem in a field stands for the others.
-func (w *warnings) inCell(field, format string, args ...any) {
+// idleInRun is inRun for a field that has no effect on any trial of s.
+func (w *warnings) idleInRun(s *scenario.Scenario, field, format string, args ...any) {
+	w.inRun(field, format, args...)
+	(*w)[len(*w)-1].idle = len(s.Cells())
+}
+
+// inCell adds a warning about one cell, and returns it. The first cell with a problem in a field stands for the others.
+func (w *warnings) inCell(field, format string, args ...any) *warning {
 	at := slices.IndexFunc(*w, func(o warning) bool { return o.field == field })
 	if at < 0 {
 		at = len(*w)
 		w.inRun(field, format, args...)
 	}
 	(*w)[at].cells++
+	return &(*w)[at]
+}
+
+// idleInCell is inCell for a field that has no effect in the cell.
+func (w *warnings) idleInCell(field, format string, args ...any) {
+	w.inCell(field, format, args...).idle++
 }
 
 func (w warnings) lines(cells int) (lines []string) {
@@ -81,7 +108,7 @@ func (w *warnings) idleSystems(s *scenario.Scenario) {
 	}
 	for i, y := range s.Systems {
 		if path := fmt.Sprintf("systems[%d].nodes", i); !running[path] {
-			w.inRun(path, "%s never runs, because it is limited to the cluster sizes %v: want one of them in nodes or in the matrix", y.Label, y.Sizes)
+			w.idleInRun(s, path, "%s never runs, because it is limited to the cluster sizes %v: want one of them in nodes or in the matrix", y.Label, y.Sizes)
 		}
 	}
 }

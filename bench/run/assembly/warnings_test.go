@@ -35,10 +35,11 @@ func TestWarnings(t *testing.T) {
 		"load: {schedule: [{at: 0s, rate: 5}, {at: 5s, rate: 5}]}":                "load.schedule",
 		"load: {rate: 0.05}":                                                      "load.rate",
 		"load: {rate: 0.6% of knee, knee: {etcdraft: 9000}}":                      "load.rate",
-		"load: {policy: round-robin + hedge(after=20s)}":                          "load.policy",
+		"load: {policy: round-robin + hedge(after=20s), abandon: 10s}":            "load.policy",
 		"load: {policy: round-robin + hedge}, workload: {name: bank}":             "load.policy",
-		"load: {policy: 'random + retry(timeout=4s)'}":                            "load.abandon",
+		"load: {policy: 'random + retry(timeout=4s)', abandon: 10s}":              "load.abandon",
 		"load: {policy: 'random + retry(timeout=1s)', max_in_flight: 1000}":       "load.max_in_flight",
+		"load: {policy: 'random + retry(backoff=8s)', abandon: 10s}":              "load.abandon",
 		"load: {forward: off}":                                                    "load.forward",
 		"probes: {rate: 0.01}":                                                    "probes.rate",
 		"probes: {rate: 0, once: on}":                                             "probes.once",
@@ -103,7 +104,7 @@ func TestNoWarnings(t *testing.T) {
 
 // A resumed run has only the recorded scenario, in which every default is written out.
 func TestRecordedScenarioGetsTheSameWarnings(t *testing.T) {
-	s, err := scenario.Parse("test", []byte("{systems: redis, workload: {distribution: uniform}, load: {ramp: {to: 1, over: 1h}}}"), Catalog())
+	s, err := scenario.Parse("test", []byte("{systems: redis, duration: 20s, workload: {distribution: uniform}, load: {ramp: {to: 1, over: 1h}}}"), Catalog())
 	if err != nil {
 		t.Fatal(err)
 	}

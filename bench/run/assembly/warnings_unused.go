@@ -27,6 +27,8 @@ type use struct {
 	set bool
 	// neutral means that the value asks for nothing, even if it is not the default.
 	neutral bool
+	// partly means that the field has some effect all the same, such as on other systems.
+	partly bool
 	// replaced means that the trial runs with another value if the field is ignored, so even a stated default misleads.
 	replaced bool
 }
@@ -34,8 +36,12 @@ type use struct {
 // unusedFields warns of the fields that some cell sets, and every cell ignores.
 func (w *warnings) unusedFields(s *scenario.Scenario) {
 	for _, u := range usesOf(s) {
-		if u.set && u.ignored {
+		switch {
+		case !u.set || !u.ignored:
+		case u.partly:
 			w.inRun(u.field, "%s", u.warning(builtinSetting(s, u.field)))
+		default:
+			w.idleInRun(s, u.field, "%s", u.warning(builtinSetting(s, u.field)))
 		}
 	}
 }
@@ -121,6 +127,7 @@ func usesOf(s *scenario.Scenario) []use {
 			differs := slices.ContainsFunc(changed, func(f results.ChangedField) bool { return f.Path == u.field })
 			asks := u.set || differs && !u.neutral
 			all[i].set = all[i].set || asks
+			all[i].partly = all[i].partly || u.partly
 			all[i].ignored = all[i].ignored && u.ignored
 		}
 	}
@@ -160,6 +167,7 @@ func workloadUses(s *scenario.Scenario) []use {
 	}, {
 		field:   "workload.lease",
 		ignored: e.Object == bench.Locks && k.Lease > s.Warmup+s.Duration,
+		partly:  true, // with the default, locks would expire
 		why:     ", because the load ends before any lock expires",
 		want:    "less than the duration of " + humanize.Span(s.Duration),
 	}, {
@@ -188,7 +196,7 @@ func clusterUses(s *scenario.Scenario) []use {
 		if shared || hasOwnTimeout(&sys, y.Settings) {
 			ownElection = append(ownElection, y.Label)
 		}
-		if shared || hasOwnTimeout(&sys, nil) { // a setting for the timeout alone leaves the heartbeat to the scenario
+		if shared || hasOwnHeartbeat(&sys) {
 			ownHeartbeat = append(ownHeartbeat, y.Label)
 		}
 		if sys.Program != nil {
@@ -201,16 +209,21 @@ func clusterUses(s *scenario.Scenario) []use {
 		existing = existing && shared
 		elsewhere = elsewhere && (shared || host.Listed || host.Name == Kubernetes)
 	}
+	someOf := func(labels []string) bool { return len(labels) < len(s.Cast()) }
+	// The parser holds the heartbeat interval to half of timing.election, so a long one needs that field too.
+	boundsHeartbeat := someOf(ownHeartbeat) && changedValues(s, "timing.heartbeat") != nil
 	const ownTiming = "use the system's own settings (see: nines list systems NAME)"
 	return []use{{
 		field:    "timing.election",
 		ignored:  len(ownElection) > 0,
+		partly:   someOf(ownElection) || boundsHeartbeat,
 		replaced: true,
 		why:      " on " + humanize.All(ownElection),
 		instead:  ownTiming,
 	}, {
 		field:    "timing.heartbeat",
 		ignored:  len(ownHeartbeat) > 0,
+		partly:   someOf(ownHeartbeat),
 		replaced: true,
 		why:      " on " + humanize.All(ownHeartbeat),
 		instead:  ownTiming,
@@ -225,6 +238,7 @@ func clusterUses(s *scenario.Scenario) []use {
 		field:   "hosts",
 		set:     len(s.Hosts) > 0,
 		ignored: len(s.Hosts) > s.Nodes,
+		partly:  true,
 		why:     fmt.Sprintf(" beyond the first %d of its %d machines", s.Nodes, len(s.Hosts)),
 		want:    fmt.Sprintf("nodes: %d, or fewer machines", len(s.Hosts)),
 	}, {
@@ -238,6 +252,7 @@ func clusterUses(s *scenario.Scenario) []use {
 		set:     s.Transport == results.MessageTransport,
 		neutral: s.Transport == results.TCPTransport, // as a server has
 		ignored: len(overTCP) > 0,
+		partly:  someOf(overTCP),
 		why:     " on " + humanize.All(overTCP) + ", because a server has its own connections",
 	}, {
 		field:   "leader",
@@ -281,4 +296,11 @@ func cpuUses(s *scenario.Scenario) []use {
 func hasOwnTimeout(sys *registry.System, settings map[string]string) bool {
 	p, err := sys.Prepare(sys.Effective(settings))
 	return err == nil && (p.OwnTiming || p.Notices > 0)
+}
+
+// hasOwnHeartbeat reports whether a system ignores the scenario's heartbeat interval. It goes by the default settings,
+// because a setting for the timeout alone leaves the heartbeat to the scenario.
+func hasOwnHeartbeat(sys *registry.System) bool {
+	p, err := sys.Prepare(sys.Effective(nil))
+	return err == nil && (p.OwnTiming || p.Notices > 0) && !p.TakesHeartbeat
 }

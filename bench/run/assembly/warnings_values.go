@@ -3,7 +3,7 @@ package assembly
 import (
 	"cmp"
 	"fmt"
-	"regexp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -25,20 +25,20 @@ func (w *warnings) load(s *scenario.Scenario) {
 	changes := func(c scenario.Change) bool { return c.Rate != start }
 	switch b := l.Burst; {
 	case b != nil && b.Every-b.For >= s.Duration:
-		w.inCell("load.burst", "no burst happens, because the first would start at %s and the measured period ends at %s: shorten load.burst.every, or raise duration",
+		w.idleInCell("load.burst", "no burst happens, because the first would start at %s and the measured period ends at %s: shorten load.burst.every, or raise duration",
 			humanize.Span(b.Every-b.For), end)
 	case b != nil && b.Every > s.Duration:
 		w.inCell("load.burst", "the only burst is cut off, because it would end at %s and the measured period ends at %s: shorten load.burst.every, or raise duration",
 			humanize.Span(b.Every), end)
 	case b != nil && b.Times == 1:
-		w.inCell("load.burst", "a factor of 1 does not change the rate: want another, such as times: 4")
+		w.idleInCell("load.burst", "a factor of 1 does not change the rate: want another, such as times: 4")
 	case l.Ramp != nil && l.Ramp.To == start:
-		w.inCell("load.ramp", "it ends at the rate at which it starts: want a final rate other than load.rate")
+		w.idleInCell("load.ramp", "it ends at the rate at which it starts: want a final rate other than load.rate")
 	case l.Ramp != nil && l.Ramp.Over > s.Duration:
 		w.inCell("load.ramp", "it never reaches its final rate, because it takes %s and the measured period ends at %s: shorten load.ramp.over, or raise duration",
 			humanize.Span(l.Ramp.Over), end)
 	case l.Diurnal != nil && l.Diurnal.Amplitude == 0:
-		w.inCell("load.diurnal", "an amplitude of 0 does not change the rate: want another, such as 50%%")
+		w.idleInCell("load.diurnal", "an amplitude of 0 does not change the rate: want another, such as 50%%")
 	case l.Diurnal != nil && l.Diurnal.Period > s.Duration:
 		w.inCell("load.diurnal", "the wave is cut off, because it takes %s and the measured period ends at %s: shorten load.diurnal.period, or raise duration",
 			humanize.Span(l.Diurnal.Period), end)
@@ -53,25 +53,28 @@ func (w *warnings) load(s *scenario.Scenario) {
 	}
 }
 
-// hedgeDelay matches a fixed delay in the canonical text of a policy.
-var hedgeDelay = regexp.MustCompile(`hedge\(after=([0-9][^,)]*)`)
-
-// policy warns of a hedge that is never sent.
+// policy warns of the settings of a policy that never apply.
 func (w *warnings) policy(s *scenario.Scenario) {
 	p, err := balance.Parse(s.Load.Policy)
-	if err != nil || !strings.Contains(p.String(), "hedge") {
+	if err != nil {
 		return
 	}
-	var after time.Duration
-	if m := hedgeDelay.FindStringSubmatch(p.String()); m != nil {
-		after, _ = time.ParseDuration(m[1]) // the policy has formatted it
-	}
+	r := p.Retry()
+	h, hedges := p.Hedge()
 	switch e := setup.WorkloadOf(s.Workload.Name); {
-	case after >= s.Load.Abandon:
-		w.inCell("load.policy", "no read is hedged, because clients time out after %s and the hedge is due after %s: want a delay below load.abandon",
-			humanize.Span(s.Load.Abandon), humanize.Span(after))
+	case r.Timeout >= s.Load.Abandon:
+		w.idleInCell("load.policy", "no attempt times out, because clients give up after %s and the timeout is %s: want a timeout below load.abandon",
+			humanize.Span(s.Load.Abandon), humanize.Span(r.Timeout))
+	case p.IdleRetry():
+		w.idleInCell("load.policy", "tries=1 allows no retry, so only a timeout has an effect: raise tries, or set only a timeout, as in retry(tries=1, timeout=1s)")
+	case !hedges:
+	case h.After >= s.Load.Abandon:
+		w.idleInCell("load.policy", "no read is hedged, because clients time out after %s and the hedge is due after %s: want a delay below load.abandon",
+			humanize.Span(s.Load.Abandon), humanize.Span(h.After))
 	case s.Workload.Reads == 0 || e.Txns():
-		w.inCell("load.policy", "nothing is hedged, because the workload %s has no reads outside transactions here: remove hedge, or use another workload", e.Name)
+		w.idleInCell("load.policy", "nothing is hedged, because the workload %s has no reads outside transactions here: remove hedge, or use another workload", e.Name)
+	case !slices.ContainsFunc(s.Cast(), func(y scenario.System) bool { return NodesOf(s, y) > 1 }):
+		w.idleInCell("load.policy", "nothing is hedged, because there is no second node: remove hedge, or add a replicated system")
 	}
 }
 
@@ -100,26 +103,44 @@ func (w *warnings) retries(s *scenario.Scenario) {
 	l := &s.Load
 	p, err := balance.Parse(l.Policy)
 	r := p.Retry()
-	if err != nil || r.Timeout == 0 {
+	if err != nil || r.Timeout >= l.Abandon { // policy warns of the latter
 		return
 	}
 	longest := r.Longest()
 	if longest > l.Abandon {
-		w.inCell("load.abandon", "clients give up a request after %s, but its attempts can take %s: raise load.abandon, or lower the tries or the timeout of load.policy",
+		w.inCell("load.abandon", "clients give up a request after %s, but its attempts can take %s: raise load.abandon, or lower the tries, the timeout or the backoff of load.policy",
 			humanize.Span(l.Abandon), humanize.Span(longest))
 	}
 	profile := l.Profile()
 	needed := bench.MaxInFlight(profile.Peak(s.Duration), min(longest, l.Abandon))
-	if l.MaxInFlight > 0 && l.MaxInFlight < needed {
+	if r.Timeout > 0 && l.MaxInFlight > 0 && l.MaxInFlight < needed {
 		w.inCell("load.max_in_flight", "the load generator drops requests beyond %d in flight, which can hide a retry storm of %d: remove it", l.MaxInFlight, needed)
 	}
 }
 
-// faults warns of the injections that the end of the measured period prevents.
+// settings warns of the settings of systems that their other settings, or the workload, leave without an effect.
+func (w *warnings) settings(s *scenario.Scenario) {
+	for i, y := range s.Systems {
+		sys, err := SystemOf(y)
+		if err != nil || sys.Ignores == nil {
+			continue
+		}
+		for _, name := range slices.Sorted(maps.Keys(y.Settings)) {
+			if why := sys.Ignores(name, y.Settings, setup.WorkloadOf(s.Workload.Name).Txns()); why != "" {
+				w.idleInCell(fmt.Sprintf("systems[%d].%s", i, name), "it has no effect %s: remove it", why)
+			}
+		}
+	}
+}
+
+// faults warns of the injections that the end of the measured period prevents, and of arguments that have no effect.
 func (w *warnings) faults(s *scenario.Scenario) {
 	end := humanize.Span(s.Duration)
 	for i, step := range s.Faults {
 		path := fmt.Sprintf("faults[%d]", i)
+		if text := step.IdleArgument(s.CPU.Limit); text != "" {
+			w.idleInCell(path+".fault", "%s", text)
+		}
 		injections := step.Episodes
 		if step.Episodes == 0 {
 			injections = len(chaos.Expand([]chaos.Step{step}, s.Seed, s.Duration))
@@ -129,7 +150,7 @@ func (w *warnings) faults(s *scenario.Scenario) {
 			w.inCell(path+".episodes", "only about %d of %d fit into the measured period of %s: remove duration, whose default fits all, or lower episodes",
 				fit, step.Episodes, end)
 		case step.Every > 0 && injections == 1:
-			w.inCell(path+".every", "the fault is never repeated, because the second injection, at %s for %s, does not fit into the measured period of %s: "+
+			w.idleInCell(path+".every", "the fault is never repeated, because the second injection, at %s for %s, does not fit into the measured period of %s: "+
 				"want a shorter interval or a longer duration", humanize.Span(step.At+step.Every), humanize.Span(step.For), end)
 		case injections < choices:
 			w.inCell(path+".fault", "each-of has %d faults, but a trial has only %s, so some never happen: want one injection for each, with every or episodes",

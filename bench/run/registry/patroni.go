@@ -41,6 +41,7 @@ func patroniServer() System {
 		Footprint: footprint.Cost{Record: 200},
 		Asked:     []string{"endpoints", ReadOnly, AcceptUnknownRole, unknownQuotaSetting.Name, "reads", "isolation"},
 		Prepare:   preparePatroni,
+		Ignores:   patroniIgnores,
 		Lacks: func(s map[string]string) error {
 			c, err := patroni.Parse(s)
 			if err == nil {
@@ -51,6 +52,16 @@ func patroniServer() System {
 		Program: &server.Program{Name: "patroni", Debian: "patroni postgresql etcd-server haproxy pgbouncer"},
 		driver:  driver{format: native.Patroni(postgresOfPatroni), weaken: weakenPostgreSQL, launch: launchPatroni, join: joinPatroni},
 	}
+}
+
+func patroniIgnores(name string, s map[string]string, txns bool) string {
+	switch ofApplication := name == "pool" || name == "pool_timeout" || name == "connect_timeout"; {
+	case ofApplication && s["route"] == string(route.Nodes):
+		return "with route: nodes, whose sessions do not use the application's pool"
+	case name == "isolation" && !txns:
+		return "on a workload without transactions"
+	}
+	return ""
 }
 
 // postgresOfPatroni implements [native.FindPostgres].

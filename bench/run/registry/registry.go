@@ -48,6 +48,9 @@ type System struct {
 	// Lacks returns an error that names a missing prerequisite other than Program, and how to install
 	// it. It is nil if there are no other prerequisites.
 	Lacks func(settings map[string]string) error
+	// Ignores, if set, says where one of the given settings has no effect, or returns "". txns means that the workload has
+	// transactions.
+	Ignores func(name string, settings map[string]string, txns bool) string
 	// Program is the binary of a real server. It is nil for in-process systems.
 	Program *server.Program
 

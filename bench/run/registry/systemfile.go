@@ -150,9 +150,10 @@ func prepareFile(f *sysfile.File, settings map[string]string) (Prepared, error) 
 	}
 	declared.Convergence = cmp.Or(declared.Convergence, "none")
 	p := Prepared{
-		Guarantees: g.WithDurability(results.DurableNever, false).With(declared),
-		OwnTiming:  !f.Uses("ElectionMS"),
-		Fits:       func(nodes int) error { return cmp.Or(f.Validate(settings, nodes), f.CheckQuorum(settings, nodes)) },
+		Guarantees:     g.WithDurability(results.DurableNever, false).With(declared),
+		OwnTiming:      !f.Uses("ElectionMS"),
+		TakesHeartbeat: f.Uses("HeartbeatMS"),
+		Fits:           func(nodes int) error { return cmp.Or(f.Validate(settings, nodes), f.CheckQuorum(settings, nodes)) },
 	}
 	if shards := f.DeclaredShards(); shards != nil {
 		p.Guarantees.Partitioned = true

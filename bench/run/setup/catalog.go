@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -23,13 +24,14 @@ func CommonCatalog() scenario.Catalog {
 		Links:         link.ProfileNames(),
 		Policy: func(policy string, nodes int) error {
 			p, err := balance.Parse(policy)
-			if err != nil {
+			if err = cmp.Or(err, p.Check()); err != nil {
 				return err
 			}
 			_, err = p.Balance(balance.Config{Nodes: NodeNames(nodes), Leads: func() int { return 0 }, Renew: func(*bench.Op) {}})
 			return err
 		},
 		SharedPolicy: refuseStorm,
+		PolicyTime:   PolicyTime,
 	}
 	for _, w := range workloads.Catalog() {
 		cat.Workloads = append(cat.Workloads, scenario.WorkloadEntry{
@@ -40,6 +42,12 @@ func CommonCatalog() scenario.Catalog {
 		})
 	}
 	return cat
+}
+
+// PolicyTime implements [scenario.Catalog].PolicyTime.
+func PolicyTime(policy string) time.Duration {
+	p, _ := balance.Parse(policy) // the catalog's Policy reports an error
+	return p.Longest()
 }
 
 // refuseStorm returns an error if a valid policy could keep an existing cluster overloaded.

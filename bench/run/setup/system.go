@@ -77,6 +77,8 @@ type Prepared struct {
 	Notices time.Duration
 	// OwnTiming reports that the scenario's timing does not apply, and the system's own is unknown.
 	OwnTiming bool
+	// TakesHeartbeat reports that the scenario's heartbeat interval applies in spite of OwnTiming.
+	TakesHeartbeat bool
 	// Synchronous reports that the system is correct only if messages and disks are never slow.
 	Synchronous bool
 	// Queues reports that the nodes can run on a single event loop; see [host.World].

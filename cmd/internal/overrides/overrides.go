@@ -84,6 +84,9 @@ type Source struct {
 	Err     error
 	Length  time.Duration    // unless it is 0, the faults of a built-in scenario are scaled down to fit into it
 	Outside assembly.Outside // the systems that it may name beside the built-in ones
+	// Whole means that the scenario is all that the command runs, so a field that has no effect on it is refused. A search
+	// or a scorecard derives other scenarios, in which the field may have one.
+	Whole bool
 }
 
 // Open reads a built-in scenario, a file or standard input. [Source.Read] reports its error.
@@ -133,7 +136,11 @@ func (from Source) Read(secrets *redact.Secrets, sets []scenario.Set, named []Ch
 		return nil, append(problems, "nines: "+from.Err.Error())
 	}
 	secrets.Learn(string(from.Data)) // parse errors may quote the file
-	s, err := scenario.ParseScaled(from.File, from.Data, thresholdreport.Catalog(from.Outside...), from.Length, sets...)
+	cat := thresholdreport.Catalog(from.Outside...)
+	if from.Whole {
+		cat.Idle = assembly.IdleFields
+	}
+	s, err := scenario.ParseScaled(from.File, from.Data, cat, from.Length, sets...)
 	var errs scenario.Errors
 	switch {
 	case errors.As(err, &errs):

@@ -166,6 +166,7 @@ func (c *Command) Plans(names []string) (plans []runner.Plan, err error) {
 		one.Scenario, one.More = name, nil
 		one.repeatForClaims()
 		from := overrides.Open(name, c.Outside)
+		from.Whole = len(names) == 1
 		s, err := one.effectiveFrom(from)
 		if err != nil {
 			return nil, err

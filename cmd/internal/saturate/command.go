@@ -113,7 +113,7 @@ var searchDefaults = []scenario.Set{
 
 // Effective returns the base scenario of the search, whose deadline is the SLO. It shortens the client
 // timeout, because requests that wait far beyond the SLO on an overloaded system only burden the
-// machine.
+// machine. It leaves time for all attempts of the policy.
 func (c *Command) Effective() (*scenario.Scenario, error) {
 	return c.effectiveFrom(overrides.Open(c.Scenario, c.Outside))
 }
@@ -123,7 +123,7 @@ func (c *Command) effectiveFrom(from overrides.Source) (*scenario.Scenario, erro
 	if err != nil {
 		return nil, err
 	}
-	if soon := max(time.Second, 10*s.Load.Deadline); soon < s.Load.Abandon {
+	if soon := max(time.Second, 10*s.Load.Deadline, setup.PolicyTime(s.Load.Policy)+s.Load.Deadline); soon < s.Load.Abandon {
 		sets := append(searchDefaults[:len(searchDefaults):len(searchDefaults)], scenario.Set{Path: "load.abandon", Value: soon.String()})
 		if s, err = from.Read(c.Secrets, sets, c.changes(), c.Set); err != nil {
 			return nil, err

@@ -13,6 +13,7 @@ func TestSaturateAbandon(t *testing.T) {
 		"load.deadline=1s":    10 * time.Second,
 		"load.deadline=500ms": 5 * time.Second,
 		"load.abandon=7s":     7 * time.Second,
+		"load.policy=leader + retry(tries=2, timeout=2s, backoff=0s)": 4100 * time.Millisecond,
 	} {
 		c := Command{Scenario: "steady"}
 		if set != "" {

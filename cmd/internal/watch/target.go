@@ -225,6 +225,10 @@ func (c *Request) target(ctx context.Context) (*target, error) {
 		return nil, errors.New("--load needs a supported server, such as etcd")
 	case c.System == "" && c.Lost:
 		return nil, errors.New("--lost needs a supported server, such as redis")
+	case c.System == "" && (c.AcceptUnknownQuota || c.AcceptUnknownRole):
+		return nil, errors.New("--accept-unknown-quota and --accept-unknown-role allow writes to a supported server, such as mysql, and have no effect on other targets: remove them")
+	case c.For > 0 && c.Least > c.For:
+		return nil, fmt.Errorf("--least %v is longer than --for %v, so no outage could be reported: lower it, or raise --for", c.Least, c.For)
 	case !(c.Rate >= 0 && c.Rate <= maxRate && c.Load >= 0): // also rejects NaN
 		return nil, fmt.Errorf("--rate and --load must be positive, and --rate must be at most %d per second", maxRate)
 	case c.System != "":
