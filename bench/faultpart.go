@@ -16,6 +16,10 @@ type FaultPart struct {
 	Effect   FaultEffect `json:"effect"`             // what it did to them from From until To
 	Origin   FaultOrigin `json:"origin,omitempty"`
 
+	FsyncDelay time.Duration `json:"fsync_delay_ns,omitempty"` // added to each fsync of the nodes; see also [KindStall]
+	LinkDelay  time.Duration `json:"link_delay_ns,omitempty"`  // added to each message on Links, on average
+	Links      [][2]string   `json:"links,omitempty"`          // directed (from, to) pairs; empty without LinkDelay
+
 	// A fault of the target holder acts on a contender for the lock. It has no Nodes, and its Effect is Unharmed.
 	Contender       string      `json:"contender,omitempty"`        // such as c1; "" in a part that was derived
 	ContenderEffect FaultEffect `json:"contender_effect,omitempty"` // Stopped, Paused or CutOff, from From until To
@@ -30,6 +34,9 @@ type FaultPart struct {
 	// Stopped nor Paused, so that no caller takes a bound for a fact.
 	Approximate bool `json:"approximate,omitempty"`
 }
+
+// KindStall is the kind of a part under which no fsync of its nodes completes.
+const KindStall = "stall"
 
 // An FaultOrigin says why a part was injected.
 type FaultOrigin string

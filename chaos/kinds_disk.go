@@ -18,7 +18,7 @@ var diskKinds = []kind{
 		},
 	},
 	{
-		Name: "stall", Needs: CanDisk, Usage: []string{"stall(T)"}, Example: "stall(leader)",
+		Name: bench.KindStall, Needs: CanDisk, Usage: []string{"stall(T)"}, Example: "stall(leader)",
 		Does:   "Block every fsync until the fault is healed",
 		inject: injectSlowDisk(func(amount) DiskFault { return DiskFault{Stall: true} }),
 		search: search{Weight: 2, Role: RoleFsync | RolePersistent, Args: (*draw).Some},

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // A link is one direction of a connection between two nodes, given by their indices.
@@ -137,6 +138,20 @@ func (h *networkFault) Nodes() []string {
 		return h.names
 	}
 	return slices.DeleteFunc(slices.Concat(h.on...), func(name string) bool { return name == Clients })
+}
+
+// delayedLinks returns the delay that the fault adds throughout, and the links that have it.
+func (h *networkFault) delayedLinks() (delay time.Duration, links [][2]string) {
+	if h.table != nil { // its goroutine changes the links
+		return 0, nil
+	}
+	for _, o := range h.active {
+		if o.Delay > 0 {
+			delay = o.Delay
+			links = append(links, [2]string{h.names[o.from], h.names[o.to]})
+		}
+	}
+	return delay, links
 }
 
 func (h *networkFault) Heal(ctx context.Context) error {

@@ -53,8 +53,13 @@ func (l *partLog) begin(f *fault, nodes []string) activePart {
 // setInjected completes the record of a call. The system may have acted on other nodes than the selected ones.
 func (p *activePart) setInjected(in Injected) {
 	p.in = in
-	if h, ok := in.(*holderFault); ok {
-		p.Contender, p.ContenderEffect = h.contender, bench.EffectOnHolder(p.Kind)
+	switch in := in.(type) {
+	case *holderFault:
+		p.Contender, p.ContenderEffect = in.contender, bench.EffectOnHolder(p.Kind)
+	case *slowedDisks:
+		p.FsyncDelay = in.spec.SyncDelay
+	case *networkFault:
+		p.LinkDelay, p.Links = in.delayedLinks()
 	}
 	if p.Kind != killName { // a kill leaves some of its nodes to a host-down
 		p.Nodes = distinct(in.Nodes())

@@ -57,6 +57,15 @@ func TestRecordedParts(t *testing.T) {
 	}
 }
 
+func TestPartsRecordTheirDelays(t *testing.T) {
+	bubble(t, 3, func(t *testing.T, f *fake) {
+		parts := run(t, f, t.Context(), stepOf(t, "delay(n2 -> n3, 2s) + slow-sync(n1, 1s)"))[0].Parts
+		if link, disk := parts[0], parts[1]; link.LinkDelay != 2*s || !slices.Equal(link.Links, [][2]string{{"n2", "n3"}}) || disk.FsyncDelay != s {
+			t.Errorf("got %+v", parts)
+		}
+	})
+}
+
 func TestPartLogFindsBrokenInvariants(t *testing.T) {
 	for name, l := range map[string]partLog{
 		"not healed":   {active: []activePart{{}}},
@@ -122,7 +131,10 @@ func TestStageFaultsArePartsOfTheirEpisode(t *testing.T) {
 // Each recorded part must be derived exactly, or lie within an approximate one. It returns how many are exact.
 func checkDerivedParts(t *testing.T, v bench.Interval) (exact int) {
 	t.Helper()
-	recorded := v.Parts
+	recorded := slices.Clone(v.Parts)
+	for i := range recorded { // the earlier records have no delays
+		recorded[i].FsyncDelay, recorded[i].LinkDelay, recorded[i].Links = 0, 0, nil
+	}
 	v.Parts = nil
 	derived := faultrecord.Parts(&v)
 	for _, p := range recorded {

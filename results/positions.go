@@ -19,6 +19,8 @@ type Positions struct {
 	// Age is how long before At each position was requested. It is empty if the positions were read directly.
 	Age     []time.Duration `json:"age_ns,omitempty"`
 	Leaders []string        `json:"leaders,omitempty"` // of each replica set that had one
+	// Silent has the servers whose polls gave neither a status nor a position. They may have been running all the same.
+	Silent []string `json:"silent,omitempty"`
 }
 
 // RecordPositions writes the trial's positions.jsonl, unless there are none.

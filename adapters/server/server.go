@@ -30,7 +30,8 @@ type Server interface {
 	// Dial opens a session with a node, without waiting for the node to be up. keys is the prefix of all
 	// keys.
 	Dial(ctx context.Context, at host.Place, keys string, session uint64) (bench.Client, error)
-	// Status queries the status of a node. An error means that the node did not respond.
+	// Status queries the status of a node. An error means that the node did not respond. If the process with the
+	// data did, and only another one failed, the status still has the log position.
 	Status(ctx context.Context, at host.Place) (bench.Status, error)
 	// Close closes the connections that the sessions share.
 	Close() error

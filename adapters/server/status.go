@@ -122,8 +122,11 @@ func (p *poller) failed(a statusReply, err error) {
 	p.window.fail(p.role, a)
 	p.mu.Lock()
 	p.err = err
-	if p.accepts(a) && (!p.last.Up || time.Since(p.answered) > p.maxAge) {
+	if p.accepts(a) && (!p.last.Up || !p.accepts(p.last) || time.Since(p.answered) > p.maxAge) {
 		p.last = statusReply{asked: a.asked}
+		if !p.existing { // a node is up only if all its processes respond, but its position needs only the one with the data
+			p.last.Committed, p.last.Applied = a.Committed, a.Applied
+		}
 	}
 	expected := p.restarting
 	p.mu.Unlock()

@@ -2,6 +2,7 @@ package server_test
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -105,6 +106,36 @@ func TestHurriedPollsReportFailureAndReturn(t *testing.T) {
 		synctest.Wait()
 		if !events.has("n1", bench.EventFailed, "") || !events.has("n1", bench.EventRestarted, "") || events.has("n2", bench.EventFailed, "") {
 			t.Errorf("events: %+v", events.list)
+		}
+	})
+}
+
+// A sidecarless server has a position, but fails the rest of its poll once its sidecar is lost.
+type sidecarless struct {
+	*fakeHosted
+	lost *atomic.Bool
+}
+
+func (s sidecarless) Status(ctx context.Context, at host.Place) (bench.Status, error) {
+	if !s.lost.Load() {
+		return s.fakeHosted.Status(ctx, at)
+	}
+	return bench.Status{Leader: "n1", Applied: 7, Committed: 8}, errors.New("the sidecar does not respond")
+}
+
+func TestFailedPollKeepsItsPosition(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := newFakeHosted()
+		var failing atomic.Bool
+		c, err := server.Host(sidecarless{k, &failing})(host.World{Nodes: []string{"n1", "n2"}, Site: k, Events: new(eventLog).add})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		failing.Store(true)
+		time.Sleep(2 * server.Age)
+		if got := c.(bench.Inspector).Status("n1"); got != (bench.Status{Applied: 7, Committed: 8}) {
+			t.Errorf("got %+v, want only the position", got)
 		}
 	})
 }

@@ -59,7 +59,8 @@ var corrected = map[string]string{
 	// The requests of the later parts included those of their lead-ins.
 	"a8b8f981/parts": `^(summary\.csv\[[12]\]\.|trials/\S+\.[23]/summary\.json\.(by_kind\[\d\]\.)?)(` + ofRequests + `)`,
 	// The CSV file had a bound on pauses that are no outages, which the tables and the thresholds did not have.
-	"3258aaef/protocols": `gap_max_upper_ms: 0,`,
+	// Faults that set no replica back had a catch-up, which lowered the mean.
+	"3258aaef/protocols": `gap_max_upper_ms: 0,|catch_up_upper_ms: 100,|redundancy\.after_healing_ms: <nil>, was 0$`,
 	// Only the lost writes of the probes were counted.
 	"f96929b/servers-data-loss": `lost_writes: 247, was 177|writes\.(lost: 247, was 177|acknowledged: 308, was 238)|` + sameLeader,
 	"ccfdddda/system-file":      sameLeader,

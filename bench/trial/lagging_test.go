@@ -2,6 +2,7 @@ package trial_test
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -9,6 +10,7 @@ import (
 
 	"nines/bench"
 	"nines/bench/trial"
+	"nines/chaos"
 )
 
 // polledFake is a fake whose statuses are as old as the latest poll.
@@ -94,4 +96,32 @@ func TestReplicaCatchesUpDuringScan(t *testing.T) {
 			})
 		})
 	}
+}
+
+// After the start, n2 loses only a sidecar, and n3 does not respond at all.
+func TestPositionsOfServersThatAreNotUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		f := polledFake{polled: time.Now, fake: &fake{closed: new(atomic.Int32), status: func(node string) bench.Status {
+			if node == "n1" || time.Since(began) < time.Second {
+				return bench.Status{Up: true, Leader: "n1", Term: 1, Applied: 9}
+			}
+			return map[string]bench.Status{"n2": {Applied: 8}}[node]
+		}}}
+		mark, err := chaos.Parse(`mark("only a trial with faults records positions")`)
+		if err != nil {
+			t.Fatal(err)
+		}
+		cfg := small(t, f.fake, new(samples))
+		cfg.Facts.Guarantees.Replicated = true
+		cfg.Faults = []chaos.Step{{At: time.Second, For: 100 * time.Millisecond, Fault: mark}}
+		cfg.Start = func(context.Context, func(time.Time, bench.Event)) (bench.Cluster, error) { return f, nil }
+		r, err := trial.Run(t.Context(), cfg)
+		if err != nil || len(r.Positions) == 0 {
+			t.Fatalf("no positions: %v", err)
+		}
+		if p := r.Positions[len(r.Positions)-1]; !slices.Equal(p.Applied, []uint64{9, 8, 0}) || !slices.Equal(p.Silent, []string{"n3"}) {
+			t.Errorf("got %+v", p)
+		}
+	})
 }

@@ -81,10 +81,13 @@ func (r *positionReader) read() results.Positions {
 		}
 		s := r.status.Status(node)
 		statuses[node] = s
-		if s.Up {
+		switch {
+		case s.Up || r.polled != nil && s.Applied > 0: // a server has a position although its sidecar is down
 			p.Applied[i] = s.Applied
 			committed[i] = max(s.Committed, s.Applied)
 			digests[i] = s.Digest
+		case r.polled != nil:
+			p.Silent = append(p.Silent, node)
 		}
 	}
 	now := time.Now()
@@ -97,7 +100,7 @@ func (r *positionReader) read() results.Positions {
 	}
 	for i, at := range requested {
 		p.Age = append(p.Age, 0)
-		if p.Applied[i] > 0 {
+		if p.Applied[i] > 0 || !statuses[r.nodes[i]].Up {
 			p.Age[i] = now.Sub(at).Round(time.Millisecond)
 		}
 	}

@@ -15,6 +15,10 @@ func corrections() []correction {
 	untilHealed := regexp.MustCompile(`downtime|outage|gap_|availability|goodput_(recovery|shortfall)|first_write|^detect|in_doubt|locked_key`)
 	ofRequests := regexp.MustCompile(`^latency_|_rate$|_ratio$`)
 	return []correction{
+		// A replica that could not acknowledge counted as redundant, and a fault that set no replica back had a catch-up.
+		func(c change) bool {
+			return strings.HasPrefix(c.metric, "full_redundancy") || strings.HasPrefix(c.metric, "catch_up")
+		},
 		// The lead-in of each part of a trial improved the values of the whole. The values of injections and the exit
 		// codes were right.
 		func(c change) bool { return c.inParts && c.metric != "" && c.fault == "" },

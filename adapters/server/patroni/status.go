@@ -32,8 +32,8 @@ func standbyPosition(replayed, received int64) int64 {
 	return replayed
 }
 
-// Status implements [server.Server]. The node is up if PostgreSQL responds. The leader is the holder of
-// the leader lock according to the node's etcd member, which is also what its Patroni sees. The term is
+// Status implements [server.Server]. The node is up if PostgreSQL and its etcd member respond. The leader is the
+// holder of the leader lock according to that member, which is also what the node's Patroni sees. The term is
 // the revision at which the lock was created.
 func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error) {
 	n, err := s.node(at)
@@ -47,19 +47,20 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 	if err := n.status.QueryRow(ctx, positionQuery).Scan(&standby, &applied, &received); err != nil {
 		return bench.Status{}, err
 	}
-	lock, err := n.store.get(ctx, LeaderKey)
-	if err != nil {
-		return bench.Status{}, err
-	}
-	n.mu.Lock()
-	n.leader = lock.value
-	n.mu.Unlock()
-	st := bench.Status{Up: true, Leader: lock.value, Term: lock.since, Applied: uint64(applied)}
+	st := bench.Status{Applied: uint64(applied)}
 	if standby {
 		st.Applied = uint64(standbyPosition(applied, received))
 	} else {
 		st.Committed = st.Applied
 	}
+	lock, err := n.store.get(ctx, LeaderKey)
+	if err != nil {
+		return st, err // PostgreSQL replicates without etcd
+	}
+	n.mu.Lock()
+	n.leader = lock.value
+	n.mu.Unlock()
+	st.Up, st.Leader, st.Term = true, lock.value, lock.since
 	return st, nil
 }
 

@@ -1,6 +1,7 @@
 package redis
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"slices"
@@ -20,18 +21,16 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 	if err != nil {
 		return bench.Status{}, err
 	}
-	v, master, err := querySentinel(ctx, n.sentinel, Master)
-	if err != nil {
-		return bench.Status{}, err
-	}
-	s.masters.record(at.Name, v)
+	v, master, sentinelErr := querySentinel(ctx, n.sentinel, Master)
 	info := parseInfo(text)
 	named, nodes := s.nameOf(v.master)
-	out := bench.Status{Up: true, Term: v.epoch}
-	if out.Applied, err = s.positions.observe(at.Name, named, info); err != nil {
-		return bench.Status{}, err
+	position, err := s.positions.observe(at.Name, named, info)
+	out := bench.Status{Applied: position, Committed: position}
+	if err := cmp.Or(sentinelErr, err); err != nil {
+		return out, err // the server replicates without its Sentinel
 	}
-	out.Committed = out.Applied
+	s.masters.record(at.Name, v)
+	out.Up, out.Term = true, v.epoch
 	others := strconv.Itoa(nodes - 1)
 	known := master["num-slaves"] == others && master["num-other-sentinels"] == others
 	down := strings.Contains(master["flags"], "_down") && net.JoinHostPort(master["ip"], master["port"]) == v.master

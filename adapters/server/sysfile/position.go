@@ -24,7 +24,7 @@ func (r *reader) position(f *File, n *yaml.Node) *Check {
 // logPosition returns a node's log position, or 0 if it is unknown.
 func (s *Server) logPosition(ctx context.Context, n *node) uint64 {
 	check := n.position.Load()
-	if check == nil || check.match == nil {
+	if check == nil || check.match == nil || s.groupOf(n.place.Name) == nil {
 		return 0
 	}
 	_, timeout := check.timing()

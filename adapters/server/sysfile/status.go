@@ -59,7 +59,9 @@ func (s *Server) askStatus(ctx context.Context, at host.Place) (bench.Status, er
 		if !errors.Is(err, context.DeadlineExceeded) { // a node that is only slow may still be the leader
 			s.leaders.record(at.Name, view{err: err})
 			n.restarted.Store(s.formed.Load())
-		} else if check := n.leader.Load(); check != nil && check.Line != nil { // its log can still be read
+			return bench.Status{Applied: s.logPosition(ctx, n)}, err // the health check may test another process
+		}
+		if check := n.leader.Load(); check != nil && check.Line != nil { // its log can still be read
 			status, _ := s.leaderStatus(context.WithoutCancel(ctx), check, n)
 			return status, err
 		}

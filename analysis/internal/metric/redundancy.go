@@ -22,13 +22,14 @@ func redundancyMetrics() []Metric {
 	all := []Metric{
 		{
 			ID: FullRedundancy, Unit: Milliseconds, Label: "without full redundancy", Group: flaws.Duration,
-			Definition: "time in which a replica that a fault set back was down, cut off or behind its leader; for a replacement, " +
+			Definition: "time in which a replica that a fault set back could not acknowledge writes or was behind its leader; for a replacement, " +
 				"from the removal of the node until its successor had caught up and was a full member",
 			Episode: fullRedundancy,
 		},
 		{
 			ID: CatchUp, Label: "catch up after healing", Unit: Milliseconds, Group: flaws.Duration,
-			Definition: "the part of the time without full redundancy that came after the fault was healed",
+			Definition: "the part of the time without full redundancy that came after the fault was healed; a fault that set no replica back has none",
+			unaffected: func(e *Episode) bool { return e.Redundancy.Unaffected() },
 			Episode:    ofRedundancy(catchUp),
 		},
 		{
@@ -68,19 +69,25 @@ func fullRedundancy(e *Episode) Sample {
 		}
 	}
 	if r := e.Redundancy; r != nil && !longest.Present() {
-		return timeOutOfSync(r, r.Lacking, r.Error)
+		return timeOutOfSync(r, r.Lacking, r.Unknown, r.Error)
 	}
 	return longest
 }
 
-func catchUp(r *redundancy.Episode) Sample { return timeOutOfSync(r, r.AfterHealing, r.Resolution) }
+func catchUp(r *redundancy.Episode) Sample {
+	return timeOutOfSync(r, r.AfterHealing, r.UnknownAfterHealing, r.Resolution)
+}
 
-func timeOutOfSync(r *redundancy.Episode, ms, within analysis.MS) Sample {
+func timeOutOfSync(r *redundancy.Episode, ms, unknown, within analysis.MS) Sample {
 	x := Observed(ms, r.Censored)
 	if !x.Present() {
 		return None()
 	}
-	if ms <= r.Resolution && !r.Censored { // the first reading already found the replicas in sync
+	if unknown > 0 { // the time is at least what was seen, and at most all that was not
+		x.Censored = true
+		x.Upper += float64(unknown)
+	}
+	if ms <= r.Resolution && !x.Censored { // the first reading already found the replicas in sync
 		x = Of(0)
 		x.Floor = float64(r.Resolution)
 	}
@@ -105,7 +112,7 @@ func catchUpP99(r *redundancy.Episode) Sample {
 
 func caughtUpAtOnce(e *Episode) bool {
 	r := e.Redundancy
-	return r != nil && !r.Censored && r.AfterHealing <= r.Tolerance
+	return r.Unaffected() || r != nil && !r.Censored && r.AfterHealing+r.UnknownAfterHealing <= r.Tolerance
 }
 
 // GoodDuringCatchUp is like [FaultSuccessRatio], for the requests behind [CatchUpP99]. Only tables have it.

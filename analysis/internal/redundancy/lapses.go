@@ -7,6 +7,7 @@ import (
 
 	"nines/analysis/internal/record"
 	"nines/bench"
+	"nines/results"
 	"nines/results/measure/nodestate"
 )
 
@@ -17,47 +18,11 @@ type lapse struct {
 	seen        time.Duration
 	resolution  time.Duration // the largest error of To
 	interrupted bool          // it ends because a later fault took the replica away
-	// unproven is set if the replica only lacked the last writes before a pause, or did not respond. That may be due to
-	// an election, or to the connection of nines.
+	// unproven is set if the replica only lacked the last writes before a pause. That may be due to an election.
 	unproven bool
 }
 
 func (l lapse) beganIn(f record.Span) bool { return f.Begins() <= l.seen && l.seen < f.Limit }
-
-// findAbsences sets when the faults or events show that each replica of a set was down, paused or cut off.
-func (t *trial) findAbsences(set []*replica) {
-	moments := t.States.Moments(0, bench.Never)
-	for i, from := range moments {
-		to := bench.Never
-		if i+1 < len(moments) {
-			to = moments[i+1]
-		}
-		present := largestSide(t.States.At(from), set)
-		for _, r := range set {
-			last := len(r.absences) - 1
-			switch {
-			case slices.Contains(present, r.name):
-			case last >= 0 && r.absences[last].To == from:
-				r.absences[last].To = to
-			default:
-				r.absences = append(r.absences, nodestate.Period{From: from, To: to})
-			}
-		}
-	}
-}
-
-// largestSide returns the most replicas of a set that run and can exchange messages.
-func largestSide(s nodestate.State, set []*replica) (largest []string) {
-	outsider := func(node string) bool {
-		return !slices.ContainsFunc(set, func(r *replica) bool { return r.name == node })
-	}
-	for _, side := range s.Sides() {
-		if side = slices.DeleteFunc(side, outsider); len(side) > len(largest) {
-			largest = side
-		}
-	}
-	return largest
-}
 
 // lapsesOf joins a replica's absences with what its readings show.
 func (t *trial) lapsesOf(r *replica) (all []lapse) {
@@ -75,26 +40,33 @@ func (t *trial) lapsesOf(r *replica) (all []lapse) {
 	return all
 }
 
-// lapsesInReadings returns the runs of readings in which a replica differed from its leader, or did not respond.
+// lapsesInReadings returns the runs of readings in which a replica differed from its leader, or was stopped. An unknown
+// position begins no such run, and ends none: a replica is back only once it is seen to be.
 func (t *trial) lapsesInReadings(r *replica) (all []lapse) {
 	var lastInSync reading
 	open := false
 	for i, x := range r.readings {
 		inSync := x.known && !r.differs(x)
+		missing := !open && !x.known && t.explainsSilence(r, &t.Positions[i])
 		switch {
+		case !x.known && !missing:
+			continue
 		case inSync && open:
 			l := &all[len(all)-1]
 			l.To = max(x.at, l.From)
 			l.resolution = t.Positions[i].At - r.readings[i-1].at
 		case !inSync && !open:
 			l := lapse{From: x.at, To: bench.Never, seen: max(x.at, x.aheadAt), unproven: true}
-			if x.lag > r.tolerance { // a restarted replica can be further back than it has been for long
+			if x.known && x.lag > r.tolerance { // a restarted replica can be further back than it has been for long
 				l.From = max(x.at-x.lag, lastInSync.at-lastInSync.lag)
 				l.seen = min(l.seen, t.evidentAt(r, l.From))
 			}
+			for j := i - 1; missing && j >= 0 && !r.readings[j].known && includes(r.mayStop, r.readings[j].at); j-- {
+				l.From = r.readings[j].at // the poll that failed was yet to come
+			}
 			all = append(all, l)
 		}
-		if r.proves(x) {
+		if missing || r.proves(x) {
 			all[len(all)-1].unproven = false
 		}
 		if inSync {
@@ -103,6 +75,37 @@ func (t *trial) lapsesInReadings(r *replica) (all []lapse) {
 		open = !inSync
 	}
 	return all
+}
+
+// explainsSilence reports whether a replica has no position in a row because it was absent. The record does not say when
+// a fault such as the crash of one process stopped a node, so there it takes a poll that was sent meanwhile, and failed.
+func (t *trial) explainsSilence(r *replica, row *results.Positions) bool {
+	polled := row.At - entry(row.Age, r.index)
+	return includes(r.absences, row.At) || slices.Contains(row.Silent, r.name) && includes(r.mayStop, polled)
+}
+
+func includes(periods []nodestate.Period, at time.Duration) bool {
+	return slices.ContainsFunc(periods, func(p nodestate.Period) bool { return p.From <= at && at < p.To })
+}
+
+// blindSpots returns the periods outside a replica's lapses in which its position was unknown. It cannot have fallen
+// behind by more than its tolerance in one that is no longer than that.
+func (t *trial) blindSpots(r *replica) (all []nodestate.Period) {
+	lapses, open := r.lapses, false
+	for i, row := range t.Positions {
+		for len(lapses) > 0 && lapses[0].To <= row.At {
+			lapses = lapses[1:]
+		}
+		blind := !r.readings[i].known && (len(lapses) == 0 || row.At < lapses[0].From)
+		switch {
+		case blind && !open:
+			all = append(all, nodestate.Period{From: row.At, To: bench.Never})
+		case open && !blind:
+			all[len(all)-1].To = row.At
+		}
+		open = blind
+	}
+	return slices.DeleteFunc(all, func(p nodestate.Period) bool { return p.To-r.tolerance <= p.From })
 }
 
 // evidentAt returns the first reading after a replica's usual lag has passed since it missed a write. If no fault was

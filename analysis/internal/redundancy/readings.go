@@ -13,7 +13,7 @@ const leastTolerance = 500 * time.Millisecond
 
 // A reading is a replica's position in one row of the record, compared with its leader's.
 type reading struct {
-	at       time.Duration // when the position was requested; the time of the row if it is unknown
+	at       time.Duration // when the position was requested; the time of the row if the server was silent
 	known    bool
 	position uint64 // the last known one
 	// lag is the time since the leader was first seen beyond position. It is a lower bound, however slow the polls are.
@@ -121,7 +121,10 @@ func (t *trial) compareWithLeader(set []*replica) {
 }
 
 func (r *replica) read(row *results.Positions, front frontier) {
-	x := reading{at: row.At - entry(row.Age, r.index), position: entry(row.Applied, r.index)}
+	x := reading{at: row.At, position: entry(row.Applied, r.index)}
+	if !slices.Contains(row.Silent, r.name) { // the last poll of a stopped server may be as old as the stop
+		x.at -= entry(row.Age, r.index)
+	}
 	x.known = x.position > 0
 	if n := len(r.readings); !x.known && n > 0 {
 		x.position = r.readings[n-1].position

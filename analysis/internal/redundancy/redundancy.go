@@ -1,17 +1,19 @@
 // Package redundancy measures how long the faults of a trial left a cluster without one of its replicas.
 //
-// A replica is out of sync while it is down, paused or cut off from the others, and while its log position is not one
-// that its leader had at about the same time. Each such period, a lapse, belongs to the fault during whose episode it
-// began. It lasts until the replica has caught up, or until a later fault takes the same replica away.
+// A replica is out of sync while it cannot acknowledge writes, and while its log position is not one that its leader
+// had at about the same time. Each such period, a lapse, belongs to the fault during whose episode it began. It lasts
+// until the replica has caught up, or until a later fault takes the same replica away.
 //
 // The tolerance is 500 ms, plus twice the replica's median lag before the first fault. A replica that has more than its
 // leader has a tolerance later, as a deposed primary with writes of its own does, is out of sync until its position
 // changes.
 //
-// Lacking only the last writes before a pause, as during an election, and not responding are weak evidence. They count
-// only if a fault impairs that replica, if they adjoin another lapse, or if they never end. A replica has caught up
-// once it stays in sync for longer than the tolerance. The observation ends with the load, with the next fault of that
-// replica, or with the healing of a fault that held it back.
+// Lacking only the last writes before a pause, as during an election, is weak evidence. It counts only if a fault
+// impairs that replica, if it adjoins another lapse, or if it never ends. A replica has caught up once it stays in sync
+// for longer than the tolerance. The observation ends with the load, with the next fault of that replica, or with the
+// healing of a fault that held it back.
+//
+// An unknown position is no evidence: it continues a lapse, and otherwise only widens the bounds of the times.
 package redundancy
 
 import (
@@ -35,13 +37,17 @@ type Result struct {
 // An Episode says how long one fault left the cluster without its full redundancy.
 type Episode struct {
 	Lacking number.MS `json:"lacking_ms"` // the time in which at least one replica was out of sync
-	// AfterHealing is the part of Lacking that came after healing began. It is NaN if the load ended before that, or
-	// another fault took the replica away.
+	// AfterHealing is the part of Lacking that came after healing began. It is NaN if the fault set no replica back, the
+	// load ended before that, or another fault took the replica away.
 	AfterHealing number.MS `json:"after_healing_ms"`
-	Censored     bool      `json:"censored"`      // a replica was still out of sync, so both times are lower bounds
-	Resolution   number.MS `json:"resolution_ms"` // the largest error of the time at which a replica caught up
-	Error        number.MS `json:"error_ms"`      // the largest error of Lacking, if replicas caught up many times
-	Tolerance    number.MS `json:"tolerance_ms"`  // the largest lag that counts as in sync
+	// Unknown is the further time in which a replica may have been out of sync, because its position was unknown.
+	Unknown             number.MS `json:"unknown_ms,omitempty"`
+	UnknownAfterHealing number.MS `json:"unknown_after_healing_ms,omitempty"`
+
+	Censored   bool      `json:"censored"`      // a replica was still out of sync, so both times are lower bounds
+	Resolution number.MS `json:"resolution_ms"` // the largest error of the time at which a replica caught up
+	Error      number.MS `json:"error_ms"`      // the largest error of Lacking, if replicas caught up many times
+	Tolerance  number.MS `json:"tolerance_ms"`  // the largest lag that counts as in sync
 	// Transfers is the number of state transfers to the replicas. It is nil unless the system is known to report them.
 	Transfers *int      `json:"state_transfers,omitempty"`
 	Replicas  []Replica `json:"replicas,omitempty"` // those that were out of sync, or got a state transfer
@@ -73,6 +79,11 @@ func (e *Episode) NeverCaughtUp() (replicas []Replica) {
 	return replicas
 }
 
+// Unaffected reports whether the fault is known to have set no replica back. e may be nil.
+func (e *Episode) Unaffected() bool {
+	return e != nil && e.Lacking == 0 && len(e.Replicas) == 0 && e.Unknown == 0 && !e.Censored
+}
+
 // Slow reports whether there is more to say than that the replicas were back in sync at once. e may be nil.
 func (e *Episode) Slow() bool {
 	if e == nil {
@@ -80,7 +91,7 @@ func (e *Episode) Slow() bool {
 	}
 	transferred := e.Transfers != nil && *e.Transfers > 0
 	unfinished := e.Censored && e.Lacking > e.Tolerance
-	return e.AfterHealing > e.Tolerance || transferred || unfinished || len(e.NeverCaughtUp()) > 0
+	return e.AfterHealing > e.Tolerance || transferred || unfinished || e.Unknown > e.Tolerance || len(e.NeverCaughtUp()) > 0
 }
 
 // A trial is a recorded trial with the history of each replica.
@@ -92,11 +103,13 @@ type trial struct {
 // A replica has everything that is known about one node.
 type replica struct {
 	name      string
-	index     int           // in Facts.Nodes
-	tolerance time.Duration // the largest lag that counts as in sync
-	readings  []reading     // one for each row of the positions
-	absences  []nodestate.Period
-	lapses    []lapse // in order; they do not overlap
+	index     int                // in Facts.Nodes
+	tolerance time.Duration      // the largest lag that counts as in sync
+	readings  []reading          // one for each row of the positions
+	absences  []nodestate.Period // in which it could not acknowledge
+	mayStop   []nodestate.Period // in which a fault may have stopped it
+	lapses    []lapse            // in order; they do not overlap
+	blind     []nodestate.Period // in which its position was unknown, outside its lapses
 	transfers transferLog
 }
 
@@ -122,7 +135,7 @@ func (t *trial) addReplicaSet(names []string) {
 	for _, name := range names {
 		i := slices.Index(t.Facts.Nodes, name)
 		if i >= 0 && hasPosition(t.Positions, i) { // an arbiter has none
-			set = append(set, &replica{name: name, index: i, transfers: transfersOf(t.Events, name)})
+			set = append(set, &replica{name: name, index: i, mayStop: t.mayStop(name), transfers: transfersOf(t.Events, name)})
 		}
 	}
 	if len(set) < 2 {
@@ -132,13 +145,14 @@ func (t *trial) addReplicaSet(names []string) {
 	t.findAbsences(set)
 	for _, r := range set {
 		r.lapses = t.lapsesOf(r)
+		r.blind = t.blindSpots(r)
 	}
 	t.replicas = append(t.replicas, set...)
 }
 
 func (t *trial) episode(f record.Span) *Episode {
 	e := &Episode{AfterHealing: number.NaN()}
-	var periods []nodestate.Period
+	var periods, blind []nodestate.Period
 	var resolution, totalError, tolerance time.Duration
 	transfers := 0
 	takenAway := false // before healing, so that a later fault has the catch-up
@@ -158,6 +172,11 @@ func (t *trial) episode(f record.Span) *Episode {
 			takenAway = takenAway || l.interrupted && l.To <= f.HealFrom
 			e.Censored = e.Censored || l.interrupted || l.To >= t.End
 		}
+		for _, p := range r.blind {
+			if p.From < f.Limit && f.Start < p.To {
+				blind = append(blind, nodestate.Period{From: p.From, To: min(p.To, f.Limit)})
+			}
+		}
 		if part.Lacking > 0 || part.Transfers > 0 {
 			e.Replicas = append(e.Replicas, part)
 		}
@@ -166,13 +185,17 @@ func (t *trial) episode(f record.Span) *Episode {
 		tolerance = max(tolerance, r.tolerance)
 	}
 	e.Lacking = number.Millis(covered(periods, f.Start))
+	unknownSince := func(from time.Duration) number.MS {
+		return number.Millis(covered(slices.Concat(periods, blind), from) - covered(periods, from))
+	}
+	e.Unknown, e.UnknownAfterHealing = unknownSince(f.Start), unknownSince(f.HealFrom)
 	e.Resolution = number.Millis(resolution)
 	e.Error = number.Millis(totalError)
 	e.Tolerance = number.Millis(tolerance)
 	if t.reportsTransfers() {
 		e.Transfers = &transfers
 	}
-	if after := covered(periods, f.HealFrom); f.HealFrom < t.End && (after > 0 || !takenAway) {
+	if after := covered(periods, f.HealFrom); f.HealFrom < t.End && (after > 0 || !takenAway) && !e.Unaffected() {
 		e.AfterHealing = number.Millis(after)
 	}
 	if e.AfterHealing > e.Tolerance {

@@ -249,10 +249,10 @@ func TestReplicaThatWasNeverSetBack(t *testing.T) {
 		"in sync":             inSync,
 		"distant":             func(at float64) float64 { return at - 0.9 },
 		"told once a second":  math.Floor,
-		"missing a few polls": func(at float64) float64 { return map[bool]float64{true: silent, false: at}[at > 30 && at < 33] },
+		"missing a few polls": silentIn(7, 7.4),
 	} {
 		got := measure(withFault(trial(n3), "delay(n3, 1ms)", 5, 10))
-		if e := got.Episodes[0]; e.Lacking != 0 || e.AfterHealing != 0 || e.Censored || e.Replicas != nil || got.Lag != nil {
+		if e := got.Episodes[0]; e.Lacking != 0 || !math.IsNaN(float64(e.AfterHealing)) || !e.Unaffected() || got.Lag != nil {
 			t.Errorf("%s: %+v", name, e)
 		}
 	}

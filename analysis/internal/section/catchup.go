@@ -26,8 +26,8 @@ func (t *Table) noteNeverCaughtUp(systems []*view.System, faults []view.Fault) {
 	}
 }
 
-func setsReplicaBack(e metric.Episode) bool {
-	return e.Redundancy != nil && len(e.Redundancy.Replicas) > 0
+func maySetReplicaBack(e metric.Episode) bool {
+	return e.Redundancy != nil && (len(e.Redundancy.Replicas) > 0 || e.Redundancy.Unknown > 0)
 }
 
 func hasSlowCatchUp(run *view.Run) bool {
@@ -35,16 +35,22 @@ func hasSlowCatchUp(run *view.Run) bool {
 	return slices.ContainsFunc(run.Trials, func(t *analysis.Summary) bool { return slices.ContainsFunc(t.Episodes, slow) })
 }
 
-// catchUpTable has a row for each system under each fault that set a replica back.
+// catchUpTable has a row for each system under each fault that set a replica back, or may have.
 func catchUpTable(run *view.Run) Table {
 	shown := append(metrics(metric.FullRedundancy, metric.CatchUp, metric.StateTransfers), metric.GoodDuringCatchUp(), metric.CatchUpP99.Metric())
 	const catchUp, good, p99 = 1, 3, 4 // indexes in shown
 	var usualP99 []Cell
 	var resolution float64
+	var unknown analysis.MS
 	hasRequests := false
 	t := byFault("Redundancy", run.Systems, run.Faults, shown, func(s *view.System, _ view.Fault, in view.Injections, cells []Cell) bool {
-		if !slices.ContainsFunc(in.Episodes, setsReplicaBack) {
+		if !slices.ContainsFunc(in.Episodes, maySetReplicaBack) {
 			return false
+		}
+		for _, e := range in.Episodes {
+			if e.Redundancy != nil {
+				unknown = max(unknown, e.Redundancy.Unknown)
+			}
 		}
 		usualP99 = append(usualP99, value(s.Value(metric.BaselineP99.Metric())))
 		hasRequests = hasRequests || cells[good].Value.Present() || cells[p99].Value.Present()
@@ -73,8 +79,11 @@ func catchUpTable(run *view.Run) Table {
 			t.drop(i)
 		}
 	}
-	t.define("Without full redundancy: time in which a replica was down, cut off or behind its leader. " +
+	t.define("Without full redundancy: time in which a replica could not acknowledge writes or was behind its leader. " +
 		"The catch-up is the part after healing. Times are medians over the injections.")
+	if unknown > 0 {
+		t.note(fmt.Sprintf("The log position of a replica was unknown for up to %s in one injection, so the times may be that much longer.", millis(unknown)))
+	}
 	if resolution > 0 {
 		t.note(fmt.Sprintf("The end of a catch-up is accurate to within %s.", millis(analysis.MS(humanize.RoundUp(resolution, 2)))))
 	}
@@ -117,7 +126,7 @@ func (t *Table) noteQuickCatchUps(systems []*view.System) {
 	catchUp, longest := metric.CatchUp.Metric(), 0.0
 	for _, s := range systems {
 		for _, e := range injectionsOf(s, "").Episodes {
-			if !setsReplicaBack(e) {
+			if !maySetReplicaBack(e) {
 				continue
 			}
 			x := catchUp.Episode(&e)

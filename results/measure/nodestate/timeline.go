@@ -11,7 +11,7 @@
 //     unknown counts for the system.
 //   - The tolerance table: a side is running nodes that exchange no message with the others.
 //   - Unnecessary elections: only nodes that are down justify an election. A pause is a stall.
-//   - Redundancy: a replica is missing unless it runs and is on the largest side of its replica set.
+//   - Redundancy: a replica is missing unless it runs, and has direct links to its leader and to a successor.
 //   - The roles: pauses and cut links are shown beside the role that a node reported.
 //   - The search: progress is required only of a quorum of healthy nodes that all reach each other directly.
 //
