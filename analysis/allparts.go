@@ -11,24 +11,21 @@ import (
 	"nines/results"
 )
 
-// This file measures what the summaries of a trial's parts cannot tell about the whole trial: its percentiles
-// and its worst windows.
-
-// AllParts describes the workload's requests in all parts of a trial. The fields are those of the same name in
-// analysis.Summary.
+// AllParts describes the workload's requests in all parts of a trial. It has what the summaries of the parts cannot tell
+// about the whole trial: its percentiles and its worst windows. The fields are those of the same name in [Summary].
 type AllParts struct {
-	Response    speed.Quantiles      `json:"response"`
-	Service     speed.Quantiles      `json:"service"`
-	Lag         speed.Quantiles      `json:"lag"`
-	Independent []speed.Independent  `json:"independent"`
-	ByRegion    []AllPartsRegion         `json:"by_region,omitempty"`
-	Windows     availability.Windows `json:"windows"`
+	Response    Quantiles        `json:"response"`
+	Service     Quantiles        `json:"service"`
+	Lag         Quantiles        `json:"lag"`
+	Independent []Independent    `json:"independent"`
+	ByRegion    []AllPartsRegion `json:"by_region,omitempty"`
+	Windows     Windows          `json:"windows"`
 }
 
-// A AllPartsRegion has the response times of the clients in one region.
+// An AllPartsRegion has the response times of the clients in one region.
 type AllPartsRegion struct {
-	Region   string          `json:"region"`
-	Response speed.Quantiles `json:"response"`
+	Region   string    `json:"region"`
+	Response Quantiles `json:"response"`
 }
 
 // requestsOfParts measures the trial whose last part is in dir and has the facts f. The earlier parts must be beside it. The

@@ -4,15 +4,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/availability"
-	"nines/analysis/internal/downtime"
-	"nines/analysis/internal/handover"
-	"nines/analysis/internal/loss"
 	"nines/analysis/internal/number"
-	"nines/analysis/internal/record"
-	"nines/analysis/internal/redundancy"
-	"nines/analysis/internal/roles"
-	"nines/analysis/internal/speed"
-	"nines/analysis/internal/tolerance"
 	"nines/analysis/internal/verdict"
 	"nines/results"
 )
@@ -39,15 +31,15 @@ type Summary struct {
 	Verdict Verdict       `json:"verdict"` // the worst of Checks: illegal, unknown, ok; n/a if all are n/a
 	Checks  []Check       `json:"checks"`
 
-	Counts     Counts          `json:"counts"` // Main operations due in the measured period
-	Throughput float64         `json:"throughput_ops_s"`
-	Goodput    float64         `json:"goodput_ops_s"`
-	Response   Quantiles       `json:"response"`
-	Service    Quantiles       `json:"service"`
-	Lag        Quantiles       `json:"lag"`
-	Latency    []speed.Latency `json:"latency"` // split by kind, node and phase
+	Counts     Counts    `json:"counts"` // Main operations due in the measured period
+	Throughput float64   `json:"throughput_ops_s"`
+	Goodput    float64   `json:"goodput_ops_s"`
+	Response   Quantiles `json:"response"`
+	Service    Quantiles `json:"service"`
+	Lag        Quantiles `json:"lag"`
+	Latency    []Latency `json:"latency"` // split by kind, node and phase
 
-	ByRegion []speed.RegionLatency `json:"by_region,omitempty"` // set if the links are unequal
+	ByRegion []RegionLatency `json:"by_region,omitempty"` // set if the links are unequal
 
 	SuccessRatio         float64 `json:"success_ratio"`
 	IntervalAvailability float64 `json:"interval_availability"`
@@ -55,68 +47,68 @@ type Summary struct {
 
 	// SuccessRange is the success ratio with its confidence interval within the trial. SuccessBy names
 	// the method: batch means, block bootstrap, or Clopper and Pearson. It is empty if none applies.
-	SuccessRange number.Range        `json:"success_range"`
-	SuccessBy    string              `json:"success_by,omitempty"`
-	Steady       Steady              `json:"steady"`      // the baseline before the first fault
-	Independent  []speed.Independent `json:"independent"` // effective sample sizes of the percentiles
+	SuccessRange Range         `json:"success_range"`
+	SuccessBy    string        `json:"success_by,omitempty"`
+	Steady       Steady        `json:"steady"`      // the baseline before the first fault
+	Independent  []Independent `json:"independent"` // effective sample sizes of the percentiles
 
-	Downtime     MS                   `json:"downtime_ms"`      // equivalent downtime: (1 - success ratio) × measured period
-	DowntimeYear MS                   `json:"downtime_year_ms"` // the same, extrapolated to a year
-	Windows      availability.Windows `json:"windows"`          // the worst window of each length
-	Shares       []availability.Share `json:"availability_by"`  // success ratio by kind, by node, and by node during each fault
-	Alerts       []availability.Alert `json:"burn_alerts"`      // burn-rate alerts that an SLO would have raised
+	Downtime     MS      `json:"downtime_ms"`      // equivalent downtime: (1 - success ratio) × measured period
+	DowntimeYear MS      `json:"downtime_year_ms"` // the same, extrapolated to a year
+	Windows      Windows `json:"windows"`          // the worst window of each length
+	Shares       []Share `json:"availability_by"`  // success ratio by kind, by node, and by node during each fault
+	Alerts       []Alert `json:"burn_alerts"`      // burn-rate alerts that an SLO would have raised
 
 	// QuickErrors counts the requests that failed without waiting in a queue. It is nil if none failed.
 	QuickErrors *uint64 `json:"quick_errors,omitempty"`
 
-	Gaps     Outages          `json:"gaps"`                     // the full outages: no probe, or no request of the workload, succeeded
-	SLO      Outages          `json:"slo"`                      // those, and the periods in which no probe met the deadline
-	ByNode   []NodeOut        `json:"by_node"`                  // gaps and SLO outages for the probes of each node
-	ByKind   []KindOut        `json:"by_kind"`                  // gaps and SLO outages for reads and writes separately
-	Episodes []Episode        `json:"episodes"`                 // one per fault interval
-	Timeline []Bin            `json:"timeline"`                 // the measured period in bins of BinMS
-	BinMS    MS               `json:"bin_ms"`                   // width of a timeline bin
-	Heat     speed.Heat       `json:"heat"`                     // response time by due time
-	PerOp    speed.PerOp      `json:"per_op"`                   // resource cost per successful operation
-	Servers  *Servers         `json:"servers,omitempty"`        // nil unless the nodes are separate processes
-	InDoubt  downtime.InDoubt `json:"in_doubt"`                 // in-doubt transactions over the whole trial
-	Writes   *Writes          `json:"writes,omitempty"`         // nil unless probes wrote each key once
-	Changes  *int             `json:"leader_changes,omitempty"` // in the measured period; nil without leaders
-	Stale    *verdict.Stale   `json:"stale,omitempty"`          // nil if reads are claimed to be linearizable
+	Gaps     Outages   `json:"gaps"`                     // the full outages: no probe, or no request of the workload, succeeded
+	SLO      Outages   `json:"slo"`                      // those, and the periods in which no probe met the deadline
+	ByNode   []NodeOut `json:"by_node"`                  // gaps and SLO outages for the probes of each node
+	ByKind   []KindOut `json:"by_kind"`                  // gaps and SLO outages for reads and writes separately
+	Episodes []Episode `json:"episodes"`                 // one per fault interval
+	Timeline []Bin     `json:"timeline"`                 // the measured period in bins of BinMS
+	BinMS    MS        `json:"bin_ms"`                   // width of a timeline bin
+	Heat     Heat      `json:"heat"`                     // response time by due time
+	PerOp    PerOp     `json:"per_op"`                   // resource cost per successful operation
+	Servers  *Servers  `json:"servers,omitempty"`        // nil unless the nodes are separate processes
+	InDoubt  InDoubt   `json:"in_doubt"`                 // in-doubt transactions over the whole trial
+	Writes   *Writes   `json:"writes,omitempty"`         // nil unless probes wrote each key once
+	Changes  *int      `json:"leader_changes,omitempty"` // in the measured period; nil without leaders
+	Stale    *Stale    `json:"stale,omitempty"`          // nil if reads are claimed to be linearizable
 
-	Roles     []NodeRoles          `json:"roles,omitempty"`     // the nodes' roles over time, if known
-	Tolerance []tolerance.Survival `json:"tolerance,omitempty"` // set if the trial explores fault tolerance
-	Under     []speed.Under        `json:"under,omitempty"`     // service before the first fault and during each fault; empty if there are many faults
-	Thinned   *record.Thinned      `json:"thinned,omitempty"`   // set if the trial was too long to load fully
+	Roles     []NodeRoles `json:"roles,omitempty"`     // the nodes' roles over time, if known
+	Tolerance []Survival  `json:"tolerance,omitempty"` // set if the trial explores fault tolerance
+	Under     []Under     `json:"under,omitempty"`     // service before the first fault and during each fault; empty if there are many faults
+	Thinned   *Thinned    `json:"thinned,omitempty"`   // set if the trial was too long to load fully
 
 	// UnnecessaryElections counts those of Changes that replaced a running leader which had a running quorum, and
 	// that no fault asked for.
 	UnnecessaryElections int `json:"unnecessary_elections,omitempty"`
 
-	Responses record.Responses `json:"responses,omitzero"` // the latency histogram, and the requests that did no work
+	Responses Responses `json:"responses,omitzero"` // the latency histogram, and the requests that did no work
 
-	Messages *loss.Messages `json:"messages,omitempty"` // set for the workload messages
+	Messages *Messages `json:"messages,omitempty"` // set for the workload messages
 
-	Holders *handover.Holders `json:"holders,omitempty"` // set for the workload leader-election
-	Beliefs []handover.Belief `json:"beliefs,omitempty"` // likewise
+	Holders *Holders `json:"holders,omitempty"` // set for the workload leader-election
+	Beliefs []Belief `json:"beliefs,omitempty"` // likewise
 
-	ReplicaLag *redundancy.Lag `json:"replica_lag,omitempty"` // set if some replica was out of sync
+	ReplicaLag *ReplicaLag `json:"replica_lag,omitempty"` // set if some replica was out of sync
 
-	Versions []roles.NodeVersions `json:"versions,omitempty"` // set if the nodes can be upgraded
+	Versions []NodeVersions `json:"versions,omitempty"` // set if the nodes can be upgraded
 
 	// Failovers has the lost writes of each failover of an existing cluster, if probes wrote each key once.
-	Failovers []loss.FailoverLoss `json:"failovers,omitempty"`
+	Failovers []FailoverLoss `json:"failovers,omitempty"`
 
 	// ByShard has the outages of each shard of a sharded system. Gaps, SLO and ByKind are those of the worst shard.
 	ByShard []ShardOut `json:"by_shard,omitempty"`
 
-	ByLabel []downtime.LabelOut `json:"by_label,omitempty"` // set for a request log that has labels; the worst label is first
+	ByLabel []LabelOut `json:"by_label,omitempty"` // set for a request log that has labels; the worst label is first
 
 	// Application is the periods in which no workload operation succeeded. It is set if clients reach
 	// the service through a route, such as a proxy.
 	Application *Outages `json:"application,omitempty"`
 
-	Watchers *downtime.Watchers `json:"watchers,omitempty"` // set for the workload watchers
+	Watchers *Watchers `json:"watchers,omitempty"` // set for the workload watchers
 
 	// LeadIn is the time that a later part of a trial repeats before its first episode. The counts, rates, ratios and
 	// percentiles of its requests leave that time out.
@@ -132,7 +124,7 @@ type Summary struct {
 func (s *Summary) Period() time.Duration { return s.Facts.Duration - number.Duration(s.LeadIn) }
 
 // WorstAt returns the worst window of a length. ok is false if there is none.
-func WorstAt(list []availability.Worst, length time.Duration) (w availability.Worst, ok bool) {
+func WorstAt(list []Worst, length time.Duration) (w Worst, ok bool) {
 	return availability.WorstAt(list, length)
 }
 

@@ -4,16 +4,19 @@ import (
 	"nines/analysis/internal/availability"
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/flaws"
+	"nines/analysis/internal/handover"
 	"nines/analysis/internal/loss"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
+	"nines/analysis/internal/redundancy"
 	"nines/analysis/internal/roles"
 	"nines/analysis/internal/speed"
+	"nines/analysis/internal/tolerance"
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/verdict"
 )
 
-// This file names the parts of a [Summary] that code outside this directory tree needs. Code inside it imports the
+// This file names the parts of a [Summary] for code outside this directory tree. Code inside it imports the
 // internal packages.
 
 // Numbers with missing values.
@@ -21,6 +24,8 @@ type (
 	// MS is a time in milliseconds, as a float64. It is +Inf for an operation that never succeeded, and NaN for a
 	// missing value.
 	MS = number.MS
+	// A Range is an estimate with its 95% confidence interval.
+	Range = number.Range
 )
 
 // The recorded data of a trial.
@@ -40,6 +45,10 @@ type (
 	Input = record.Input
 	// Thinning controls how much of a long trial is kept in memory.
 	Thinning = record.Thinning
+	// Thinned describes how a long trial was sampled.
+	Thinned = record.Thinned
+	// Responses describes the responses to the successful requests.
+	Responses = record.Responses
 )
 
 // Latency, throughput and cost.
@@ -56,12 +65,34 @@ type (
 	Steady = speed.Steady
 	// A Bin is one slice of the timeline.
 	Bin = speed.Bin
+	// Latency is the latency of one group of operations.
+	Latency = speed.Latency
+	// RegionLatency is the latency of the clients in one region.
+	RegionLatency = speed.RegionLatency
+	// Independent is the effective number of independent operations behind a percentile.
+	Independent = speed.Independent
+	// Heat is a heat map of the operations by due time and response time.
+	Heat = speed.Heat
+	// PerOp is the cost of one successful request.
+	PerOp = speed.PerOp
+	// Under describes how the load was served before the first fault, or during one fault.
+	Under = speed.Under
 )
 
 // The share of the requests that were served.
 type (
 	// KindOut is the availability of one kind of operation, for the workload and for the probes.
 	KindOut = availability.KindOut
+	// A Share is the availability of a subset of the operations.
+	Share = availability.Share
+	// Windows holds the [Worst] window of each length.
+	Windows = availability.Windows
+	// Worst is the worst window of one length.
+	Worst = availability.Worst
+	// An Alert is one burn-rate rule, evaluated against one SLO.
+	Alert = availability.Alert
+	// A Survival describes the service that remained under one fault.
+	Survival = tolerance.Survival
 )
 
 // Outages, and the episode of each fault.
@@ -93,6 +124,12 @@ type (
 	NodeOut = downtime.NodeOut
 	// ShardOut holds the outages of one shard.
 	ShardOut = downtime.ShardOut
+	// LabelOut holds the outages of one label of a request log, such as a URL.
+	LabelOut = downtime.LabelOut
+	// InDoubt summarizes the transactions whose outcome a prepared participant did not know.
+	InDoubt = downtime.InDoubt
+	// Watchers describes the watchers of a trial.
+	Watchers = downtime.Watchers
 	// Stretches is the downtime of one kind in one fault injection. Its main fields are:
 	//   - Count, Total: the number of outages, and their total length as [MS].
 	//   - Censored: whether Total is only a lower bound.
@@ -112,6 +149,14 @@ type (
 	NodeRoles = roles.NodeRoles
 	// A RoleSpan is a period in which a node's role did not change.
 	RoleSpan = roles.RoleSpan
+	// NodeVersions lists the releases that a node ran.
+	NodeVersions = roles.NodeVersions
+	// ReplicaLag has each replica's lag over the measured period.
+	ReplicaLag = redundancy.Lag
+	// Holders describes the changes of a lock's holder.
+	Holders = handover.Holders
+	// A Belief is a period in which a contender believed that it held the lock.
+	Belief = handover.Belief
 )
 
 // The roles in a [RoleSpan].
@@ -130,6 +175,10 @@ type (
 	//   - Lost: those of them that were proven to be missing afterwards.
 	//   - Unread: those whose fate is unknown. If there are any, Lost is only a lower bound.
 	Writes = loss.Writes
+	// A FailoverLoss counts the writes that one failover of an existing cluster lost.
+	FailoverLoss = loss.FailoverLoss
+	// Messages describes the deliveries of a trial or an episode.
+	Messages = loss.Messages
 )
 
 // The consistency checks.
@@ -142,6 +191,8 @@ type (
 	//   - Anomaly, Witness: the name of a violation, and the operations that prove it.
 	//   - Waiver, Observed: why the system does not guarantee the property, and what the check found anyway.
 	Check = verdict.Check
+	// Stale summarizes the staleness of the reads.
+	Stale = verdict.Stale
 )
 
 // The values of [Verdict], and values of [Check].Anomaly.

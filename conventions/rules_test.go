@@ -59,6 +59,11 @@ func TestRulesDetectViolations(t *testing.T) {
 		{"slice of a fault", faultTextReaders, "a/a.go", "package a\n\nvar kind = v.Fault[:4]", "slicing"},
 		{"list of faults", faultTextReaders, "a/a.go", "package a\n\nvar s = strings.Join(faults, ` + `)", ""},
 		{"the reader of faults", faultTextReaders, "results/measure/faultexpr/a.go", "package a\n\nvar p = strings.Split(fault, ` + `)", ""},
+
+		{"unexported type in a field", unnameableTypes, "a/a.go", "package a\n\ntype T struct{ F []*t }", "a/a.go:3: a user cannot name a.t"},
+		{"unexported field", unnameableTypes, "a/a.go", "package a\n\ntype T struct{ f t }", ""},
+		{"internal result", unnameableTypes, "a/a.go", "package a\n\nimport \"nines/internal/b\"\n\nfunc F() b.T", "nines/internal/b.T"},
+		{"internal type with an alias", unnameableTypes, "a/a.go", "package a\n\nimport \"nines/internal/b\"\n\nfunc F() b.T\n\ntype T = b.T", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			ps, err := parse(fstest.MapFS{c.file: {Data: []byte(c.src)}})

@@ -42,8 +42,11 @@ type Config struct {
 
 	// Agenda is the event loop on which the disk's users run, and whose virtual time fsyncs take. It is
 	// for memory only. If it is nil, the disk uses goroutines and package time.
-	Agenda *eventloop.Loop
+	Agenda *EventLoop
 }
+
+// An EventLoop runs the nodes of a trial one event at a time, in virtual time. The host provides it.
+type EventLoop = eventloop.Loop
 
 // Validate returns an error if the configuration is invalid.
 func (c Config) Validate() error {

@@ -10,7 +10,6 @@ import (
 	"nines/adapters/disk"
 	"nines/adapters/kv"
 	"nines/bench"
-	"nines/internal/eventloop"
 )
 
 // Open starts one node. It returns once the node handles messages, which may be before a leader is
@@ -47,7 +46,7 @@ type Env struct {
 	// Agenda, if not nil, is the event loop that runs the node, its links and its disk. The node then
 	// starts no goroutines and uses the loop's time as its clock. A system must declare that it
 	// supports this.
-	Agenda *eventloop.Loop
+	Agenda *disk.EventLoop
 }
 
 // A Point is a failpoint: a moment in a protocol at which a fault can be injected. A node passes it to

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"nines/bench"
-	"nines/bench/internal/earlyend"
 	"nines/chaos"
 	"nines/results"
 )
@@ -58,7 +57,7 @@ type Config struct {
 	// Enough, if set, can be closed to end the measured period early. The remaining phases run as usual.
 	Enough <-chan struct{}
 	// EarlyEnd lets a regression test skip the waits that cannot change its verdict.
-	EarlyEnd earlyend.Rule
+	EarlyEnd EarlyEnd
 	// ObserveProbes, if set, is called before the load starts, in a trial that probes an existing cluster.
 	ObserveProbes func(c bench.Cluster, base time.Time) ProbeObserver
 }

@@ -13,6 +13,9 @@ import (
 	"nines/results"
 )
 
+// An EarlyEnd says when a trial may end. With the zero value, it runs as planned.
+type EarlyEnd = earlyend.Rule
+
 // earlyEndPoll is how often a trial checks whether it may end.
 const earlyEndPoll = 50 * time.Millisecond
 
