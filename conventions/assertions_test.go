@@ -107,7 +107,7 @@ func typeList(fields *ast.FieldList) string {
 	}
 	var all []string
 	for _, field := range fields.List {
-		text := types.ExprString(field.Type)
+		text := strings.TrimPrefix(types.ExprString(field.Type), "server.") // as package server writes it
 		if fn, ok := field.Type.(*ast.FuncType); ok {
 			text = "func" + signatureOf(fn)
 		}

@@ -54,9 +54,11 @@ type ClientFuncs struct {
 
 	// On a cluster that nines has started.
 
-	// Open is as in [nines/adapters/server.Opener].
+	// Open is as in [Opener].
 	Open func(ctx context.Context, all []host.Place, w *host.World) (bench.Dialer, error)
-	// LogsTransfers reports whether package server finds every state transfer in the log. A server whose replicas
+	// LogPhrases returns the phrases by which the log of a node shows state transfers.
+	LogPhrases func() LogPhrases
+	// LogsTransfers reports whether those phrases show every state transfer. A server whose replicas
 	// start with one need not say so.
 	LogsTransfers func() bool
 	// NewCandidate is as in [election.Server]. Only a server with leases, or with sessions that can serve as leases, has it.
@@ -83,7 +85,7 @@ type ClientFuncs struct {
 	Reserved func() int64
 	// KeyPrefix returns the form that the prefix has on the server, for messages.
 	KeyPrefix func(keys string) string
-	// Clean is as in [nines/adapters/server.Cleaner].
+	// Clean is as in [Cleaner].
 	Clean func(ctx context.Context, at host.Place, keys string) (left []string, err error)
 	// LeavesData reports whether the first requests have shown that the user may not delete.
 	LeavesData func() bool

@@ -150,7 +150,9 @@ func (n *node) run(ctx context.Context, l *processGroup, index int) (launch, err
 // launch starts p, the process with the given index, on the site.
 func (n *node) launch(l *processGroup, index int, p host.Process) (launch, host.Running, error) {
 	at := launch{p.Name, slices.Concat(p.Argv, p.Bootstrap), newOutputLog(n.cluster.world.Log(n.place.Name))}
-	at.log.observers = append(at.log.observers, transferReporter(n.report), installReporter(n.report))
+	if phrases := n.cluster.funcs.LogPhrases; phrases != nil {
+		at.log.observers = append(at.log.observers, phrases().Reader(n.report))
+	}
 	if reader, ok := n.cluster.server.(logReader); ok && !p.Once {
 		if read := reader.ReadLog(n.place.Name, index); read != nil {
 			at.log.observers = append(at.log.observers, read)

@@ -16,6 +16,7 @@ import (
 
 	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
+	"nines/adapters/server"
 	"nines/adapters/server/internal/stored"
 	"nines/bench"
 )
@@ -123,6 +124,18 @@ func (s *Server) Dial(_ context.Context, at host.Place, keys string, _ uint64) (
 		return routedSession{pinned, s, at}, nil
 	}
 	return pinned, nil
+}
+
+// LogPhrases is as in [server.ClientFuncs].
+func (*Server) LogPhrases() server.LogPhrases {
+	return server.LogPhrases{
+		TransferBegins: []string{"receiving database snapshot"},
+		// A member writes the snapshot to its WAL as soon as Raft has accepted it, and may apply it much later.
+		InstallBegins: "starts to restore snapshot [index: ",
+		InstallEnds:   `"msg":"applied snapshot"`,
+		// The beginning is a line of the Raft library, which also appears in logs that are not etcd's JSON.
+		InstallsAfter: `"msg":"starting etcd server"`,
+	}
 }
 
 // LogsTransfers reports that the log of a member shows each snapshot that it receives.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/server"
 	"nines/adapters/server/wire"
 	"nines/adapters/server/wire/database"
 	"nines/adapters/server/wire/mongoclient"
@@ -149,4 +150,9 @@ func (s *Server) Close() error {
 	}
 	defer all.Wait()
 	return s.client.Close()
+}
+
+// LogPhrases is as in [server.ClientFuncs].
+func (*Server) LogPhrases() server.LogPhrases {
+	return server.LogPhrases{TransferBegins: []string{`"msg":"Starting initial sync attempt"`}}
 }

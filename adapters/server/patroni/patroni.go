@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/server"
 	"nines/adapters/server/etcd"
 	"nines/adapters/server/pgpool"
 	"nines/adapters/server/route"
@@ -146,3 +147,12 @@ const Table = "kv"
 
 // schema is the SQL that runs on the first primary after bootstrap.
 const schema = "create table " + Table + " " + pgpool.Columns + ";\n"
+
+// LogPhrases is as in [server.ClientFuncs].
+func (Config) LogPhrases() server.LogPhrases {
+	return server.LogPhrases{
+		TransferBegins: []string{"trying to bootstrap from "},
+		// Patroni logs no beginning when it retries a base backup, or when an operator reinitializes the node.
+		TransferEnds: []string{"replica has been created using ", "Error when fetching backup", "Error creating replica using method "},
+	}
+}

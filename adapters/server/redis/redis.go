@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/server"
 	"nines/adapters/server/route"
 	"nines/internal/quantity"
 )
@@ -228,3 +229,16 @@ func address(p host.Place, port string) string {
 func at(p host.Place, port string) string { return address(p, port) + " " + port }
 
 func text(lines []string) string { return strings.Join(lines, "\n") + "\n" }
+
+// LogPhrases is as in [server.ClientFuncs]. Those of Redis and Valkey are the same.
+func (Config) LogPhrases() server.LogPhrases {
+	return server.LogPhrases{
+		TransferBegins: []string{
+			"Full resync from ",
+			"PSYNC is not possible, initialize RDB channel", // the same, over a second connection
+		},
+		InstallBegins: "<-> REPLICA sync: Loading DB in memory",
+		InstallEnds:   "<-> REPLICA sync: Finished with success",
+		InstallAborts: "<-> REPLICA sync started",
+	}
+}

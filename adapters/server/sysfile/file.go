@@ -17,6 +17,7 @@ import (
 	"slices"
 	"time"
 
+	"nines/adapters/server"
 	"nines/adapters/server/native"
 	"nines/adapters/server/wire"
 	"nines/internal/command"
@@ -49,6 +50,8 @@ type File struct {
 	Switchover *Check  // may be nil
 	Log        *Check  // reports the log position; may be nil
 	CaughtUp   *Check  // may be nil
+
+	Phrases *server.LogPhrases // nil unless the file has state_transfer
 
 	Replace *Replace // nil if nodes cannot be replaced
 

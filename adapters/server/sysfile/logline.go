@@ -1,6 +1,13 @@
 package sysfile
 
-import "errors"
+import (
+	"errors"
+	"strings"
+
+	yaml "go.yaml.in/yaml/v4"
+
+	"nines/adapters/server"
+)
 
 // A logLine is a line of the output of one of a node's processes.
 type logLine struct {
@@ -36,4 +43,22 @@ func (n *node) latestLine() (string, error) {
 		return "", errors.New("the node has logged no such line")
 	}
 	return line.text, nil
+}
+
+// transferPhrases reads the field state_transfer.
+func (r *reader) transferPhrases(n *yaml.Node) *server.LogPhrases {
+	phrases := func(into *[]string) func(*yaml.Node) {
+		return func(n *yaml.Node) {
+			r.items(n, func(n *yaml.Node) {
+				phrase := r.scalar(n)
+				if n.Kind == yaml.ScalarNode && (strings.TrimSpace(phrase) == "" || strings.Contains(phrase, "\n")) {
+					r.Failf(n, "state_transfer: %q is not a phrase: want a part of one line of the log", phrase)
+				}
+				*into = append(*into, phrase)
+			})
+		}
+	}
+	p := new(server.LogPhrases)
+	r.fields(n, "state_transfer", field{"begins", phrases(&p.TransferBegins)}, field{"ends", phrases(&p.TransferEnds)})
+	return p
 }

@@ -129,6 +129,7 @@ func (r *reader) file(f *File, root *yaml.Node) {
 		field{"start", func(n *yaml.Node) { f.Sequential = r.oneOf(n, "start order", "parallel", "sequential") == "sequential" }},
 		field{"start_timeout", r.duration(&f.StartTimeout, time.Second, maxStartTimeout)},
 		field{"position", func(n *yaml.Node) { f.Log = r.position(f, n) }},
+		field{"state_transfer", func(n *yaml.Node) { f.Phrases = r.transferPhrases(n) }},
 		field{"leader", func(n *yaml.Node) { f.Leader = r.leader(f, n) }},
 		field{"health", func(n *yaml.Node) { f.Health = r.health(f, n) }},
 		field{"setup", func(n *yaml.Node) { r.items(n, func(n *yaml.Node) { f.Setup = append(f.Setup, r.setup(f, n)) }) }},

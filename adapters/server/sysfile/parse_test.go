@@ -58,6 +58,7 @@ var mistakes = []struct{ name, text, at string }{
 	{"a replacement that names no leader", minimal + "replace: {init: 'x {{.Leader.Host}}'}\n", "4:17"},
 	{"a new node's file below a file", minimal + "files: {a: x}\nreplace: {files: {a/b: y}}\n", "5:19"},
 	{"rejoin without replace", minimal + "processes: [{command: db, rejoin: --join}]\n", "4:35"},
+	{"blank phrase of a state transfer", minimal + "state_transfer: {begins: [copying, ' ']}\n", "4:36"},
 	{"caught_up on a leader that is not checked", minimal + "caught_up: {get: /, nodes: leader}\n", "4:12"},
 	{"a path above the node", minimal + "files: {a/../../x: y}\n", "4:9"},
 	{"an absolute path", minimal + "files: {/etc/x: y}\n", "4:9"},

@@ -75,8 +75,12 @@ func (f *File) NewServer(settings map[string]string, secret string, existing *wi
 	if err != nil {
 		return nil, err
 	}
+	funcs := server.FuncsOf(client)
+	if f.Phrases != nil {
+		funcs.LogPhrases = func() server.LogPhrases { return *f.Phrases }
+	}
 	return &Server{
-		ClientFuncs: server.FuncsOf(client),
+		ClientFuncs: funcs,
 		file:        f, settings: settings, secret: secret, config: config, client: client, vars: make(map[string]string),
 		// The certificates of a cluster that nines starts are self-signed.
 		transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: existing == nil}},

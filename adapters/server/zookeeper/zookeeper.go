@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/server"
 	"nines/internal/quantity"
 )
 
@@ -118,4 +119,15 @@ func (c Config) file(self int, all []host.Place, user string) string {
 		}
 	}
 	return strings.Join(settings, "\n") + "\n" + user + strings.Join(lines, "\n") + "\n"
+}
+
+// LogPhrases is as in [server.ClientFuncs].
+func (Config) LogPhrases() server.LogPhrases {
+	const snapshot = "Getting a snapshot from leader"
+	return server.LogPhrases{
+		TransferBegins: []string{snapshot},
+		InstallBegins:  snapshot,
+		InstallEnds:    "Learner received UPTODATE message",
+		InstallAborts:  "Exception when following the leader",
+	}
 }

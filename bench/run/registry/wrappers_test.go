@@ -96,7 +96,7 @@ func TestSystemFilesDropNothing(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			wantFuncsOf(t, must(sys.Join(registry.Existing{Settings: sys.Effective(nil), Getenv: noVariables})), joined, "Open")
+			wantFuncsOf(t, must(sys.Join(registry.Existing{Settings: sys.Effective(nil), Getenv: noVariables})), joined, "Open", "LogPhrases") // its log is not read
 		})
 	}
 }

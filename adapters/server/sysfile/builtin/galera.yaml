@@ -113,6 +113,8 @@ ready:
   match: 'Synced\s+wsrep_cluster_size\s+{{len .Nodes}}$'
 leader: none
 position: {query: show status like 'wsrep_last_committed', match: '(\d+)$'}
+# Only a node without a position logs the beginning. Otherwise only the donor knows in advance whether its cache suffices.
+state_transfer: {begins: Prepared IST receiver for 0-, ends: SST completed on joiner}
 
 # An empty node gets all data, also the system tables, by a full state transfer from a running node.
 replace: {init: mkdir data}

@@ -60,6 +60,7 @@ setup:
 ready: {query: '{"hello": 1}', match: '"(isWritablePrimary|secondary)":true'}
 leader: {query: '{"hello": 1}', address: '"primary":"([^"]+)"', interval: 100ms}
 position: {query: '{"hello": 1}', match: '"opTime":\{"ts":\{"\$timestamp":\{"t":(\d+),"i":(\d+)'}
+state_transfer: {begins: '"msg":"Starting initial sync attempt"'}
 switchover: {query: '{"replSetStepDown": 10, "secondaryCatchUpPeriodSecs": 5}'}
 # The primary, too, must see the member as a secondary, or it cannot hand over to it.
 caught_up:

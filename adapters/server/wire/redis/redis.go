@@ -70,6 +70,7 @@ func New(c wire.Config) (wire.Client, error) {
 	}
 	client := &Client{config: c, cluster: cluster}
 	client.ClientFuncs = server.FuncsOf(cluster).MapPlaces(client.place)
+	client.LogPhrases = nil // many other servers speak the protocol
 	client.roles = wire.NewPoller(client.status)
 	return client, nil
 }

@@ -15,6 +15,7 @@ import (
 
 	"nines/adapters/commit"
 	"nines/adapters/host"
+	"nines/adapters/server"
 	"nines/adapters/server/wire"
 	"nines/bench"
 	"nines/results"
@@ -239,6 +240,14 @@ func (c *Client) ScanReplica(ctx context.Context, at host.Place, keys string, vi
 		return errors.ErrUnsupported
 	}
 	return g.funcs.ScanReplica(ctx, at, g.keys(keys), visit)
+}
+
+// LogPhrases returns those of the protocol's client.
+func (c *Client) LogPhrases() server.LogPhrases {
+	if f := c.serving[0].funcs; f.LogPhrases != nil {
+		return f.LogPhrases()
+	}
+	return server.LogPhrases{}
 }
 
 // WireNames returns how keys and values are written for a driver, apart from the text that a shard puts before a key.

@@ -27,4 +27,6 @@ client:
 ready: {get: /v1/operator/autopilot/health, match: '"FailureTolerance":[1-9]'}
 leader: {get: /v1/status/leader, address: '"(.+):8300"'}
 position: {get: /v1/agent/self, match: '"applied_index":"(\d+)"', interval: 100ms}
+state_transfer: # the beginning looks like that of a node's own snapshot
+  ends: [copied to local snapshot, failed to copy snapshot, failed to receive whole snapshot]
 guarantees: {reads: linearizable, durability: power-loss}
