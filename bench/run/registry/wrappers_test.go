@@ -96,7 +96,11 @@ func TestSystemFilesDropNothing(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			wantFuncsOf(t, must(sys.Join(registry.Existing{Settings: sys.Effective(nil), Getenv: noVariables})), joined, "Open", "LogPhrases") // its log is not read
+			withheld := []string{"Open"}
+			if protocol != "etcd" { // the other protocols do not tell which server writes the log
+				withheld = append(withheld, "LogPhrases")
+			}
+			wantFuncsOf(t, must(sys.Join(registry.Existing{Settings: sys.Effective(nil), Getenv: noVariables})), joined, withheld...)
 		})
 	}
 }
