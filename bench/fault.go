@@ -39,3 +39,15 @@ const (
 	MinQuota = 0.001
 	MaxQuota = 1024
 )
+
+// The kinds that add requests to the load.
+const (
+	KindRequests = "requests"
+	KindReadKeys = "read-keys"
+)
+
+// AddedRequestRate is how many requests those kinds send per second, in total.
+const AddedRequestRate = 800
+
+// AddsRequests reports whether a kind adds requests to the load.
+func AddsRequests(name string) bool { return name == KindRequests || name == KindReadKeys }

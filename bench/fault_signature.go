@@ -21,7 +21,7 @@ const (
 // FaultSignatureOf returns the signature of the kind with this name.
 func FaultSignatureOf(name string) FaultSignature { return faultSignatures[name] }
 
-// An FaultEffect is what a fault does to its nodes for as long as it lasts. Result files hold these values.
+// A FaultEffect is what a fault does to its nodes for as long as it lasts. Result files hold these values.
 type FaultEffect string
 
 // The effects.

@@ -1,14 +1,13 @@
 package bench
 
 import (
+	"fmt"
 	"time"
 )
 
-// This file has the record of what one part of a fault did. Read it through faultrecord.Parts, which also
-// covers the results that have no such record.
-
-// A FaultPart is one call of a fault that was injected, such as the pause in pause(n1) + delay(all, 5ms). A restart or a
-// replacement has a part for each time that it took nodes away. An annotation is no part.
+// A FaultPart is one call of a fault that was injected, such as the pause in pause(n1) + delay(all, 5ms). A restart or
+// a replacement has a part for each time that it took nodes away. An annotation is no part. Read the parts through
+// faultrecord.Parts, which also covers the results that have no such record.
 type FaultPart struct {
 	Kind     string      `json:"kind"`               // "" if the fault's name is not in the fault language
 	Graceful bool        `json:"graceful,omitempty"` // the call has that option
@@ -25,7 +24,7 @@ type FaultPart struct {
 	ContenderEffect FaultEffect `json:"contender_effect,omitempty"` // Stopped, Paused or CutOff, from From until To
 
 	// From <= To <= End. For a fault that is no sequence and no operation, these are the Start, HealFrom and End of
-	// its interval. To and End are bench.Never if that time never came.
+	// its interval. To and End are Never if that time never came.
 	From time.Duration `json:"from_ns"` // when its injection began
 	To   time.Duration `json:"to_ns"`   // when its healing began
 	End  time.Duration `json:"end_ns"`  // when it was healed; in an operation, when its nodes had caught up
@@ -38,7 +37,7 @@ type FaultPart struct {
 // KindStall is the kind of a part under which no fsync of its nodes completes.
 const KindStall = "stall"
 
-// An FaultOrigin says why a part was injected.
+// A FaultOrigin says why a part was injected.
 type FaultOrigin string
 
 // The origins.
@@ -58,4 +57,22 @@ func (p FaultPart) Approximated() FaultPart {
 		p.Effect = EffectUnsteady
 	}
 	return p
+}
+
+// A StageRecord is what happened in one stage of a long sequence.
+type StageRecord struct {
+	Start    time.Duration `json:"start_ns"`
+	Targets  string        `json:"targets,omitempty"` // such as "leader n3"; without the nodes that the fault names
+	Evidence string        `json:"evidence,omitempty"`
+}
+
+// When returns the start of the stage for a timeline.
+func (r StageRecord) When() string { return fmt.Sprintf("%.2f s", r.Start.Seconds()) }
+
+// Describe returns the text of the stage with the nodes that it chose.
+func (r StageRecord) Describe(s fmt.Stringer) string {
+	if r.Targets == "" {
+		return s.String()
+	}
+	return s.String() + " (" + r.Targets + ")"
 }

@@ -3,6 +3,7 @@ package bench
 import (
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // Kind is the type of an operation.
@@ -100,3 +101,37 @@ func (e *NotLeaderError) Error() string {
 
 // Is reports whether target is [ErrRejected].
 func (e *NotLeaderError) Is(target error) bool { return target == ErrRejected }
+
+// UntrackedValue is the ID of the writes that only test a connection or a privilege. No workload uses it, and no
+// history has those writes. Their keys sort after the workload's, so a scan can find the value.
+const UntrackedValue uint64 = 1<<40 - 1
+
+// Mismatch is the Result of an operation of an imported history that was served, and declined because of a state
+// that the history does not record: a compare-and-swap that found another value, a poll that got no element, or a
+// transfer without sufficient funds. No imported value has this ID.
+//
+// Such an operation counts as a success in every metric. It had no effect and reveals nothing, so the consistency
+// checks ignore it. A transaction has no reply.
+const Mismatch uint64 = 1<<63 - 2
+
+// IsMismatch reports whether s is such an operation.
+func IsMismatch(s *Sample) bool {
+	conditional := s.Kind == CAS || s.Kind == Transact
+	return conditional && s.Outcome == OK && s.Result == Mismatch && s.Expect != Mismatch
+}
+
+// OpWrites reports whether an operation can change any data.
+func OpWrites(op *Op) bool {
+	if op.Txn != nil {
+		return TxnWrites(op.Txn)
+	}
+	return KindWrites(op.Kind)
+}
+
+// TxnWrites reports whether some step of a transaction can change data.
+func TxnWrites(txn *Txn) bool {
+	return slices.ContainsFunc(txn.Micros, func(m Micro) bool { return KindWrites(m.Kind) })
+}
+
+// KindWrites reports whether an operation or a micro-operation of some kind can change data.
+func KindWrites(k Kind) bool { return k != Read && k != List && k != Scan }

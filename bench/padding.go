@@ -6,13 +6,6 @@ import (
 	"slices"
 )
 
-// This file generates the bytes that follow a value's ID and give the value its size.
-//
-// They are pseudorandom, so that a store can neither compress a value nor deduplicate two of them. The ID is the
-// only seed, so any client can verify a value that it reads, and rebuild the one that a compare-and-swap expects.
-//
-// In-process protocols store whole values, but respond to a read with the ID.
-
 const wordSize = 8
 
 // A stream is a SplitMix64 generator (Steele, Lea and Flood, 2014). Unlike those of math/rand, it is inlined.
@@ -46,6 +39,11 @@ func (s stream) fill(b []byte) stream {
 }
 
 // AppendPadding appends n bytes of the padding of a value to b, or none if n is negative.
+//
+// The bytes are pseudorandom, so that a store can neither compress a value nor deduplicate two of them. The ID is the
+// only seed, so any client can verify a value that it reads, and rebuild the one that a compare-and-swap expects.
+//
+// In-process protocols store whole values, but respond to a read with the ID.
 func AppendPadding(b []byte, id uint64, n int) []byte {
 	if n <= 0 {
 		return b

@@ -1,6 +1,10 @@
 package bench
 
-import "fmt"
+import (
+	"context"
+	"errors"
+	"fmt"
+)
 
 // Reason is why an operation failed. Its [Outcome] says whether it may have taken effect.
 type Reason uint8
@@ -55,4 +59,13 @@ func (s *Sample) admits(r Reason) bool {
 		return s.Outcome == Rejected || s.Outcome == Unknown
 	}
 	return false
+}
+
+// ErrCanceled marks a request that nines itself ends before its timeout, or finds no connection for. Such a request has
+// no result, so it is not an error of the service. Its error wraps ErrCanceled, or the cause of its context does.
+var ErrCanceled = errors.New("nines has canceled the request")
+
+// IsCanceled reports whether nines canceled the request that had this context and returned err.
+func IsCanceled(ctx context.Context, err error) bool {
+	return err != nil && (errors.Is(err, ErrCanceled) || errors.Is(context.Cause(ctx), ErrCanceled))
 }

@@ -3,6 +3,7 @@ package chaos
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -289,4 +290,20 @@ type Clocker interface {
 // healing had no effect, and later measurements describe a faulty cluster.
 type Sufferer interface {
 	Hurts() []string
+}
+
+// OwnFilesLack has the faults that cannot affect in-process nodes that write ordinary files, because they need a disk
+// whose fsyncs nines sees.
+const OwnFilesLack = CanKill | CanDisk
+
+// OwnFilesRefusal returns why a fault with these needs is not injected, or nil. own says whether the system has its own
+// files. Scenarios and clusters both call it, so they give the same reason.
+func OwnFilesRefusal(own bool, needs Caps) error {
+	switch {
+	case !own || needs&OwnFilesLack == 0:
+		return nil
+	case needs&CanDisk != 0:
+		return errors.New("it writes its own files, into which no disk fault can be injected")
+	}
+	return errors.New("it writes its own files, from which a power loss cannot be simulated: use crash or host-down")
 }

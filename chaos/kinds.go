@@ -52,18 +52,12 @@ type kind struct {
 	// capability of its own if it names none in Needs.
 	onSite anySiteFault
 
-	class class // what the analysis assumes about it; make golden copies it to package bench
+	class bench.FaultClass // what the analysis assumes about it; make golden copies it to package bench
 	// effect is what it does to its nodes, if that is not what [bench.FaultClass.Effect] concludes from class.
 	effect bench.FaultEffect
-	search search // how nines explore generates it
+	search Search // how nines explore generates it
 	group  string // set by inGroup
 }
-
-type (
-	class  = bench.FaultClass
-	search = Search
-	draw   = Draw
-)
 
 // shape is the syntax of a kind's targets.
 type shape uint8

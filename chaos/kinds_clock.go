@@ -11,9 +11,9 @@ var clockKinds = []kind{
 		Params:  []Param{{"200ms", "clock offset", "any duration except 0s"}},
 		measure: offset,
 		inject:  skewClocks,
-		search: search{
+		search: Search{
 			Weight: 1, Role: RoleClock | RoleSustained,
-			Args: func(r *draw) string { return joinArgs(r.One(), r.Pick("", "-")+r.Around(0.1, 10).String()) },
+			Args: func(r *Draw) string { return joinArgs(r.One(), r.Pick("", "-")+r.Around(0.1, 10).String()) },
 		},
 	},
 	{
@@ -26,9 +26,9 @@ var clockKinds = []kind{
 		measure:  offsetAndPeriod,
 		interval: func(a amount) time.Duration { return a.every },
 		inject:   strobeClocks,
-		search: search{
+		search: Search{
 			Weight: 1, Role: RoleClock,
-			Args: func(r *draw) string { return joinArgs(r.One(), r.Around(0.1, 10), r.Period()) },
+			Args: func(r *Draw) string { return joinArgs(r.One(), r.Around(0.1, 10), r.Period()) },
 		},
 	},
 	{
@@ -37,9 +37,9 @@ var clockKinds = []kind{
 		Params:  []Param{{"-20%", "change in clock rate", "-90% to +900%, except 0%"}},
 		measure: driftRate,
 		inject:  driftClocks,
-		search: search{
+		search: Search{
 			Weight: 1, Role: RoleClock | RoleSustained,
-			Args: func(r *draw) string { return joinArgs(r.One(), r.Pick("-80%", "-30%", "+50%", "+400%")) },
+			Args: func(r *Draw) string { return joinArgs(r.One(), r.Pick("-80%", "-30%", "+50%", "+400%")) },
 		},
 	},
 }

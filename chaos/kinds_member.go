@@ -14,14 +14,14 @@ var memberKinds = []kind{
 		Name: transferName, Needs: CanTransfer, Usage: []string{"transfer-leader(T)"}, Example: "transfer-leader(follower)",
 		Does:  "Transfer leadership to the target with the system's own switchover. A transfer that times out, after 5 s or a real server's own limit, is reported as failed. Redis, Valkey, NATS, MongoDB and Patroni with synchronous replication choose the successor themselves, so the target must be follower",
 		check: checkTransferTarget, inject: transferLeader,
-		search: search{Weight: 1, MinNodes: 2, Args: (*draw).Follower},
+		search: Search{Weight: 1, MinNodes: 2, Args: (*Draw).Follower},
 		effect: bench.EffectUnharmed,
 	},
 	{
 		Name: "remove", Needs: CanMember, Usage: []string{"remove(T)"}, Example: "remove(follower)",
 		Does:  "Remove nodes from the membership. They leave one at a time and are stopped. Healing replaces them",
 		check: checkTwoRemain, inject: removeNodes,
-		search: search{Weight: 1, MinNodes: 3, Role: RoleMembership, Args: (*draw).One},
+		search: Search{Weight: 1, MinNodes: 3, Role: RoleMembership, Args: (*Draw).One},
 		effect: bench.EffectStopped,
 	},
 	{
@@ -31,7 +31,7 @@ var memberKinds = []kind{
 		Params:  procedureParams,
 		options: replaceOptions,
 		check:   checkTwoRemain, inject: replaceNodes,
-		search: search{Weight: 1, MinNodes: 3, Role: RoleMembership, Args: (*draw).One},
+		search: Search{Weight: 1, MinNodes: 3, Role: RoleMembership, Args: (*Draw).One},
 		effect: bench.EffectUnsteady,
 	},
 	{
@@ -40,7 +40,7 @@ var memberKinds = []kind{
 		Params: []Param{{"1", "number of nodes", fmt.Sprintf("1 to %d", MaxSpares)}},
 		shape:  noTarget, measure: count,
 		check: checkSpares, inject: addNodes,
-		search: search{Weight: 1, Role: RoleMembership, Args: func(*draw) string { return "1" }},
+		search: Search{Weight: 1, Role: RoleMembership, Args: func(*Draw) string { return "1" }},
 		effect: bench.EffectUnharmed,
 	},
 }

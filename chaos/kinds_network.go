@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"nines/bench"
 )
 
 // networkKinds are the network faults. A fault with a single target T affects every link that starts or
@@ -19,8 +21,8 @@ var networkKinds = []kind{
 		Does:    "Partition nodes from the network. Every link of each target node is cut",
 		clients: true,
 		check:   checkHasLinks(linksTouching), inject: injectLinks(linksTouching, cut),
-		class:  class{Disables: true, Cuts: true},
-		search: search{Weight: 6, MinNodes: 2, Role: RoleCut | RolePersistent, Args: (*draw).One},
+		class:  bench.FaultClass{Disables: true, Cuts: true},
+		search: Search{Weight: 6, MinNodes: 2, Role: RoleCut | RolePersistent, Args: (*Draw).One},
 	},
 	{
 		Name: "partition", Needs: CanLink, Usage: []string{"partition(A | B)", "partition(A | B | C)"}, Example: "partition(leader | rest)",
@@ -28,10 +30,10 @@ var networkKinds = []kind{
 		shape:   sides,
 		clients: true,
 		check:   checkDisjoint, inject: injectLinks(linksBetween, cut),
-		class: class{Cuts: true},
-		search: search{
+		class: bench.FaultClass{Cuts: true},
+		search: Search{
 			Weight: 4, MinNodes: 2, Role: RoleCut | RolePersistent,
-			Args: func(r *draw) string {
+			Args: func(r *Draw) string {
 				return r.Pick(r.Minority()+" | rest", "leader | rest", "leader | follower", r.Pair(" | "))
 			},
 		},
@@ -42,33 +44,33 @@ var networkKinds = []kind{
 		shape:   arrow,
 		clients: true,
 		check:   checkHasLinks(linksFromTo), inject: injectLinks(linksFromTo, cut),
-		class:  class{Cuts: true},
-		search: search{Weight: 3, MinNodes: 2, Role: RoleCut | RolePersistent, Args: (*draw).Arrow},
+		class:  bench.FaultClass{Cuts: true},
+		search: Search{Weight: 3, MinNodes: 2, Role: RoleCut | RolePersistent, Args: (*Draw).Arrow},
 	},
 	{
 		Name: "links", Needs: CanLink, Usage: []string{"links(n1-n2-n3, n3-n4)"}, Example: "links(n1-n2, n2-n3)",
 		Does:  "Cut every link except those listed. In the form shown, n1, n2 and n3 reach each other, and n3 reaches n4",
 		shape: meshes,
 		check: checkHasLinks(linksOutsideGroups), inject: injectPattern(meshPattern),
-		class:  class{Cuts: true},
-		search: search{Weight: 1, MinNodes: 3, Role: RoleCut | RolePersistent, Args: (*draw).Mesh},
+		class:  bench.FaultClass{Cuts: true},
+		search: Search{Weight: 1, MinNodes: 3, Role: RoleCut | RolePersistent, Args: (*Draw).Mesh},
 	},
 	{
 		Name: "bridge", Needs: CanLink, Usage: []string{"bridge(T)"}, Example: "bridge(follower)",
 		Does:  "Split the cluster into two random halves that only T connects",
 		check: checkBridge, inject: injectPattern(bridgePattern),
-		class:  class{Cuts: true},
-		search: search{Weight: 1, MinNodes: 3, Role: RoleCut | RolePersistent, Args: (*draw).One},
+		class:  bench.FaultClass{Cuts: true},
+		search: Search{Weight: 1, MinNodes: 3, Role: RoleCut | RolePersistent, Args: (*Draw).One},
 	},
 	{
 		Name: "ring", Needs: CanLink, Usage: []string{"ring()"}, Example: "ring()",
 		Does:  "Arrange the nodes in a random ring. Each node reaches just enough neighbors for a majority. Needs at least 4 nodes",
 		shape: noTarget,
 		check: checkMinNodes(4, "to cut a link and leave each a majority"), inject: injectPattern(ringPattern),
-		class: class{Cuts: true},
-		search: search{
+		class: bench.FaultClass{Cuts: true},
+		search: Search{
 			Weight: 1, MinNodes: 4, Role: RoleCut | RolePersistent,
-			Args: func(*draw) string { return "" },
+			Args: func(*Draw) string { return "" },
 		},
 	},
 	{
@@ -77,8 +79,8 @@ var networkKinds = []kind{
 			"of the Omni-Paxos paper. Needs at least 4 nodes",
 		implied: []selector{{role: leader}},
 		check:   checkHub, inject: injectPattern(starPattern),
-		class:  class{Cuts: true},
-		search: search{Weight: 1, MinNodes: 4, Role: RoleCut | RolePersistent, Args: (*draw).Follower},
+		class:  bench.FaultClass{Cuts: true},
+		search: Search{Weight: 1, MinNodes: 4, Role: RoleCut | RolePersistent, Args: (*Draw).Follower},
 	},
 	{
 		Name: "constrained", Needs: CanLead, Usage: []string{"constrained(T, 250ms)"}, Example: "constrained(follower, 250ms)",
@@ -89,10 +91,10 @@ var networkKinds = []kind{
 		implied: []selector{{role: leader}}, measure: duration,
 		minDuration: firstChange, minAmount: minPhase,
 		check: checkHub, inject: injectPhases(constrainedPhases),
-		class: class{Cuts: true},
-		search: search{
+		class: bench.FaultClass{Cuts: true},
+		search: Search{
 			Weight: 1, MinNodes: 4, Role: RoleCut | RolePersistent,
-			Args: func(r *draw) string { return joinArgs("follower", min(r.Length/2, r.Around(0.1, 2))) },
+			Args: func(r *Draw) string { return joinArgs("follower", min(r.Length/2, r.Around(0.1, 2))) },
 		},
 	},
 	{
@@ -101,8 +103,8 @@ var networkKinds = []kind{
 			"scenario of the Omni-Paxos paper. Needs at least 3 nodes",
 		implied: []selector{{role: leader}},
 		check:   checkChain, inject: injectPattern(chainPattern),
-		class:  class{Cuts: true},
-		search: search{Weight: 1, MinNodes: 3, Role: RoleCut | RolePersistent, Args: (*draw).Follower},
+		class:  bench.FaultClass{Cuts: true},
+		search: Search{Weight: 1, MinNodes: 3, Role: RoleCut | RolePersistent, Args: (*Draw).Follower},
 	},
 	{
 		Name: "delay", Needs: CanLink, Usage: []string{"delay(T, 50ms)", "delay(A -> B, 50ms ± 10ms)"}, Example: "delay(leader -> rest, 50ms ± 10ms)",
@@ -114,9 +116,9 @@ var networkKinds = []kind{
 		shape: targetOrArrow, measure: durationWithJitter,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Delay: a.d, Jitter: a.jitter} }),
-		search: search{
+		search: Search{
 			Weight: 6, MinNodes: 2, Role: RoleSustained,
-			Args: func(r *draw) string {
+			Args: func(r *Draw) string {
 				d := r.PickTime(r.Around(0.01, 0.2), r.Around(0.2, 1.5))
 				return fmt.Sprintf("%s, %v ± %v", r.Links(), d, max(time.Millisecond, RoundDuration(time.Duration(r.Float64()*float64(d)))))
 			},
@@ -129,9 +131,9 @@ var networkKinds = []kind{
 		shape:  targetOrArrow, measure: percentage,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Loss: a.percent / 100} }),
-		search: search{
+		search: Search{
 			Weight: 2, MinNodes: 2, Role: RoleSustained,
-			Args: func(r *draw) string { return joinArgs(r.Links(), r.Percent()) },
+			Args: func(r *Draw) string { return joinArgs(r.Links(), r.Percent()) },
 		},
 	},
 	{
@@ -139,7 +141,7 @@ var networkKinds = []kind{
 		Does:  "Drop messages that carry log entries to T. Heartbeats and votes get through, so the leader stays while T's log falls behind",
 		shape: targetOrArrow,
 		check: checkHasLinks(linksInto), inject: injectLinks(linksInto, func(amount) LinkFault { return LinkFault{Appends: true} }),
-		search: search{Weight: 2, MinNodes: 2, Args: (*draw).One},
+		search: Search{Weight: 2, MinNodes: 2, Args: (*Draw).One},
 	},
 	{
 		Name: "duplicate", Needs: CanLink | CanDouble, Usage: []string{"duplicate(T, 10%)", "duplicate(A -> B, 10%)"}, Example: "duplicate(all, 10%)",
@@ -147,9 +149,9 @@ var networkKinds = []kind{
 		Params: []Param{{"10%", "probability that a message is duplicated", percentRange}},
 		shape:  targetOrArrow, measure: percentage,
 		check: checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Duplicate: a.percent / 100} }),
-		search: search{
+		search: Search{
 			Weight: 1, MinNodes: 2, Role: RoleSustained,
-			Args: func(r *draw) string { return joinArgs(r.Links(), r.Percent()) },
+			Args: func(r *Draw) string { return joinArgs(r.Links(), r.Percent()) },
 		},
 	},
 	{
@@ -162,9 +164,9 @@ var networkKinds = []kind{
 		shape: targetOrArrow, measure: percentAndDelay,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Reorder: a.percent / 100, Late: a.d} }),
-		search: search{
+		search: Search{
 			Weight: 2, MinNodes: 2, Role: RoleSustained,
-			Args: func(r *draw) string { return joinArgs(r.Links(), r.Percent(), r.Around(0.01, 3)) },
+			Args: func(r *Draw) string { return joinArgs(r.Links(), r.Percent(), r.Around(0.01, 3)) },
 		},
 	},
 	{
@@ -180,9 +182,9 @@ var networkKinds = []kind{
 		inject: injectLinks(linksAsWritten, func(a amount) LinkFault {
 			return LinkFault{Delay: a.d, Jitter: a.jitter, Reorder: 1, Late: time.Nanosecond}
 		}),
-		search: search{
+		search: Search{
 			Weight: 1, MinNodes: 2,
-			Args: func(r *draw) string { return joinArgs(r.Arrow(), r.Around(1, 4)) },
+			Args: func(r *Draw) string { return joinArgs(r.Arrow(), r.Around(1, 4)) },
 		},
 	},
 	{
@@ -192,9 +194,9 @@ var networkKinds = []kind{
 		shape:  targetOrArrow, measure: bandwidth,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectLinks(linksAsWritten, func(a amount) LinkFault { return LinkFault{Rate: a.rate} }),
-		search: search{
+		search: Search{
 			Weight: 1, MinNodes: 2, Role: RoleSustained,
-			Args: func(r *draw) string { return fmt.Sprintf("%s, %dkB/s", r.Links(), r.Between(1, 500)) },
+			Args: func(r *Draw) string { return fmt.Sprintf("%s, %dkB/s", r.Links(), r.Between(1, 500)) },
 		},
 	},
 	{
@@ -208,9 +210,9 @@ var networkKinds = []kind{
 		minDuration: firstChange, minAmount: minPhase,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectPhases(flakyPhases),
-		search: search{
+		search: Search{
 			Weight: 2, MinNodes: 2, Role: RoleSustained,
-			Args: func(r *draw) string {
+			Args: func(r *Draw) string {
 				d := r.Period()
 				return fmt.Sprintf("%s, %v ± %v", r.Links(), d, max(time.Millisecond, RoundDuration(d/2)))
 			},
@@ -224,9 +226,9 @@ var networkKinds = []kind{
 		measure:     duration,
 		minDuration: firstChange, minAmount: minPhase,
 		check: checkHasLinks(linksTouching), inject: injectPhases(swizzlePhases),
-		search: search{
+		search: Search{
 			Weight: 1, MinNodes: 2, Role: RoleSustained,
-			Args: func(r *draw) string { return joinArgs("all", r.Period()) },
+			Args: func(r *Draw) string { return joinArgs("all", r.Period()) },
 		},
 	},
 	{
@@ -237,9 +239,9 @@ var networkKinds = []kind{
 		minDuration: firstChange, minAmount: minPhase,
 		clients: true,
 		check:   checkHasLinks(linksAsWritten), inject: injectPhases(resetPhases),
-		search: search{
+		search: Search{
 			Weight: 1, MinNodes: 2,
-			Args: func(r *draw) string { return joinArgs(r.Links(), r.Period()) },
+			Args: func(r *Draw) string { return joinArgs(r.Links(), r.Period()) },
 		},
 	},
 }

@@ -19,16 +19,16 @@ var processKinds = []kind{
 		Name: killName, Needs: CanKill, Usage: []string{"kill(T)"}, Example: "kill(leader)",
 		Does:   "Simulate a power loss: writes that were not fsynced are dropped. The node stops immediately, and its connections close. For kill -9, use crash. For a machine that loses power, use host-down(T) + kill(T)",
 		inject: killNodes,
-		class:  class{Restart: bench.AfterPowerLoss, Disables: true},
-		search: search{Weight: 6, Role: RoleProcess | RolePersistent, Args: (*draw).Some},
+		class:  bench.FaultClass{Restart: bench.AfterPowerLoss, Disables: true},
+		search: Search{Weight: 6, Role: RoleProcess | RolePersistent, Args: (*Draw).Some},
 	},
 	{
 		Name: hostDownName, Needs: CanHostDown, Usage: []string{"host-down(T)"}, Example: "host-down(leader)",
 		Does: "Simulate a failed machine: its processes die and its address is silent. Peers and clients get no FIN or RST, so they have to wait for their timeouts. " +
 			"Writes that were not fsynced survive, unless the same fault also kills the node, as in host-down(leader) + kill(leader)",
 		inject: hostDown,
-		class:  class{Restart: bench.AfterCrash, Disables: true},
-		search: search{Weight: 2, Role: RoleProcess | RolePersistent, Args: (*draw).Some},
+		class:  bench.FaultClass{Restart: bench.AfterCrash, Disables: true},
+		search: Search{Weight: 2, Role: RoleProcess | RolePersistent, Args: (*Draw).Some},
 	},
 	{
 		Name: "restart", Needs: CanKill, Example: "restart(rolling)",
@@ -41,8 +41,8 @@ var processKinds = []kind{
 		}, procedureParams),
 		rolling: true, graceful: CanStop, measure: period, options: restartOptions, interval: firstChange,
 		inject: restartNodes,
-		class:  class{Restart: bench.AfterPowerLoss},
-		search: search{Weight: 2, Role: RoleProcess, Args: (*draw).Some},
+		class:  bench.FaultClass{Restart: bench.AfterPowerLoss},
+		search: Search{Weight: 2, Role: RoleProcess, Args: (*Draw).Some},
 	},
 	{
 		Name: "crash-loop", Needs: CanKill, Usage: []string{"crash-loop(T, 500ms)"}, Example: "crash-loop(follower, 500ms)",
@@ -50,10 +50,10 @@ var processKinds = []kind{
 		Params:  []Param{{"500ms", "uptime before each kill", "at least 1ms"}},
 		measure: duration, minAmount: time.Millisecond, interval: firstChange,
 		inject: crashLoop,
-		class:  class{Restart: bench.AfterPowerLoss},
-		search: search{
+		class:  bench.FaultClass{Restart: bench.AfterPowerLoss},
+		search: Search{
 			Weight: 4, Role: RoleProcess | RoleSustained,
-			Args: func(r *draw) string { return joinArgs(r.Some(), r.Period()) },
+			Args: func(r *Draw) string { return joinArgs(r.Some(), r.Period()) },
 		},
 	},
 }

@@ -18,7 +18,7 @@ var scriptKinds = []kind{
 			{"1m", "timeout of each command, by default 1m", "more than 0s"},
 		},
 		script: true, shape: noTarget, inject: runCommand,
-		class: class{Restart: bench.AfterCrash}, // the command may restart processes
+		class: bench.FaultClass{Restart: bench.AfterCrash}, // the command may restart processes
 	},
 	{
 		Name: markName, Usage: []string{`mark("M")`}, Example: `mark("upgrade begins")`,

@@ -33,7 +33,7 @@ var shardKinds = []kind{
 		},
 		shape: noTarget, measure: &measure{check: (*call).move, optional: true},
 		inject: moveSlots,
-		search: search{Weight: 6, Role: RoleSustained | RoleResharding, Args: (*draw).TwoShards},
+		search: Search{Weight: 6, Role: RoleSustained | RoleResharding, Args: (*Draw).TwoShards},
 		effect: bench.EffectUnharmed,
 	},
 }

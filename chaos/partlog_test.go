@@ -178,7 +178,7 @@ func TestEveryKindIsDerivedAsItIsRecorded(t *testing.T) {
 }
 
 // drawFault returns simultaneous calls, a choice or a sequence, of the kinds that a search draws.
-func drawFault(r *draw) (text string, simultaneous bool) {
+func drawFault(r *Draw) (text string, simultaneous bool) {
 	together := func() string {
 		var calls []string
 		for n := 1 + r.IntN(3); len(calls) < n; {
@@ -203,7 +203,7 @@ func drawFault(r *draw) (text string, simultaneous bool) {
 
 func TestDerivedPartsAgreeWithRecordedOnes(t *testing.T) {
 	for seed := range testenv.SeedRange(300, 5000) {
-		r := &draw{Rand: stream(seed, 0, 0), Nodes: 5, Unit: 300 * time.Millisecond, Length: s}
+		r := &Draw{Rand: stream(seed, 0, 0), Nodes: 5, Unit: 300 * time.Millisecond, Length: s}
 		text, simultaneous := drawFault(r)
 		fault, err := Parse(text)
 		step := Step{At: s, For: 4 * s, Fault: fault}

@@ -62,7 +62,7 @@ var failpointKind = kind{
 		{"F", "faults to inject", "one fault, or several joined by +; no sequence, one-of, each-of or nested at"},
 	},
 	group:  "Failpoints",
-	search: search{Role: RoleModifier},
+	search: Search{Role: RoleModifier},
 }
 
 // A pointFault is a fault that is injected at a failpoint.

@@ -24,7 +24,7 @@ var loadKinds = []kind{
 			"Write downtime then includes time in which only these nodes could have served writes. " +
 			"It is not supported with load agents, a retry policy, or a route other than nodes",
 		check: checkReadsOnly, inject: sendReadsOnly,
-		search: search{MinNodes: 2, Role: RoleModifier},
+		search: Search{MinNodes: 2, Role: RoleModifier},
 		effect: bench.EffectUnharmed,
 	},
 }

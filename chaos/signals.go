@@ -42,15 +42,15 @@ var signalKinds = []kind{
 		Params:  []Param{{"postgresql", "the only process to kill; by default, all processes of the node. Healing starts it again, unless it has a supervisor, such as Patroni", "a process of the server, such as patroni, postgresql, etcd, redis or sentinel"}},
 		measure: processName,
 		inject:  crashNodes,
-		class:   class{Restart: bench.AfterCrash, Disables: true},
-		search:  search{Weight: 4, Role: RoleProcess | RolePersistent, Args: (*draw).Some},
+		class:   bench.FaultClass{Restart: bench.AfterCrash, Disables: true},
+		search:  Search{Weight: 4, Role: RoleProcess | RolePersistent, Args: (*Draw).Some},
 	},
 	{
 		Name: "stop", Needs: CanStop, Usage: []string{"stop(T)"}, Example: "stop(leader)",
 		Does:   "Shut nodes down gracefully, as for maintenance. A leader may transfer its leadership first",
 		inject: stopNodes,
-		class:  class{Restart: bench.AfterCrash, Disables: true},
-		search: search{Weight: 1, Role: RoleProcess, Args: (*draw).Some},
+		class:  bench.FaultClass{Restart: bench.AfterCrash, Disables: true},
+		search: Search{Weight: 1, Role: RoleProcess, Args: (*Draw).Some},
 	},
 	{
 		Name: "pause", Needs: CanPause, Usage: []string{"pause(T)"}, Example: "pause(leader)",
@@ -61,8 +61,8 @@ var signalKinds = []kind{
 			healVerb: "resume",
 			state:    "paused",
 		},
-		class:  class{Disables: true},
-		search: search{Weight: 4, Role: RolePersistent, Args: (*draw).Some},
+		class:  bench.FaultClass{Disables: true},
+		search: Search{Weight: 4, Role: RolePersistent, Args: (*Draw).Some},
 	},
 }
 

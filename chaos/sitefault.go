@@ -103,3 +103,26 @@ func (a *affectedNodes[H]) Evidence() string {
 	}
 	return strings.Join(a.evidence, "; ")
 }
+
+// AllSiteCaps returns the capabilities of the faults that a site injects into real servers without the help of their
+// cluster. Every server that nines starts supports such a fault on the sites that implement its interface, so no system
+// and no host lists it.
+func AllSiteCaps() (caps Caps) {
+	for _, k := range Kinds() {
+		if k.Traits().ImplementedBy != nil {
+			caps |= k.Needs
+		}
+	}
+	return caps
+}
+
+// SiteCaps returns the capabilities of the faults of [AllSiteCaps] that a site implements. Only its type counts, so it may be a nil
+// pointer.
+func SiteCaps(site any) (caps Caps) {
+	for _, k := range Kinds() {
+		if implemented := k.Traits().ImplementedBy; implemented != nil && implemented(site) {
+			caps |= k.Needs
+		}
+	}
+	return caps
+}

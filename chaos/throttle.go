@@ -32,9 +32,9 @@ var throttleKinds = []kind{{
 	Params:  []Param{{"0.1", "quota in CPUs: 0.1 is 10ms of CPU time per 100ms", quotaRange()}},
 	measure: cpuQuota,
 	onSite:  throttleFault{},
-	search: search{
+	search: Search{
 		Weight: 4, Role: RoleCPU | RoleSustained,
-		Args: func(r *draw) string { return joinArgs(r.Some(), float64(r.Between(1, 200))/1000) },
+		Args: func(r *Draw) string { return joinArgs(r.Some(), float64(r.Between(1, 200))/1000) },
 	},
 }}
 

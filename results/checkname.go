@@ -6,10 +6,9 @@ import (
 	"nines/results/measure/faultexpr"
 )
 
-// This file words the validity checks for people. Result files name a check by what should hold, such as "enough
-// operations", which in a message about a failure reads as its opposite.
-
-// CheckFlaw says what was wrong if a check failed or warned. Some names say that already, such as "machine noise".
+// CheckFlaw says what was wrong if a validity check failed or warned. Result files name a check by what should hold,
+// such as "enough operations", which in a message about a failure reads as its opposite. Some names need no change,
+// such as "machine noise".
 func CheckFlaw(check string) string {
 	if flaw, ok := flaws()[check]; ok {
 		return flaw

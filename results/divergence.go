@@ -9,12 +9,6 @@ import (
 	"nines/internal/humanize"
 )
 
-// This file says which replicas differ from the others, and from which log index on.
-//
-// The exact index is known if the adapter uses replica.Node or calls Env.Trace, and at most 65,536 commands follow it.
-// Otherwise it lies between two readings of the nodes' digests, which a trial with faults takes every 100 ms. It has
-// only an upper bound if no reading showed equal digests since the nodes last restarted or installed a snapshot.
-
 // A ReplicaGroup is the replicas that report the same digest at the same index.
 type ReplicaGroup struct {
 	Nodes  []string
@@ -24,6 +18,11 @@ type ReplicaGroup struct {
 }
 
 // A Divergence is a set of replicas that have applied equally much of their logs, but different commands.
+//
+// The exact log index from which they differ is known if the adapter uses replica.Node or calls Env.Trace, and at most
+// 65,536 commands follow it. Otherwise it lies between two readings of the nodes' digests, which a trial with faults
+// takes every 100 ms. It has only an upper bound if no reading showed equal digests since the nodes last restarted or
+// installed a snapshot.
 type Divergence struct {
 	Index  uint64
 	Groups []ReplicaGroup // at least two, the largest first

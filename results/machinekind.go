@@ -9,10 +9,8 @@ import (
 	"nines/internal/humanize"
 )
 
-// This file finds the differences between the machines of trials whose results are pooled, as they are after
-// slices were merged.
-
-// A MachineKind is a kind of machine, with the number of trials that ran on it.
+// A MachineKind is a kind of machine, with the number of trials that ran on it. The trials whose results are pooled can
+// have several, as after slices were merged.
 type MachineKind struct {
 	Machine // the first of its kind
 	Trials  int

@@ -28,3 +28,9 @@ type ChangedField struct {
 	Default   string `json:"default"`
 	Condition bool   `json:"condition,omitempty"` // the line of conditions states it
 }
+
+// The values of a scenario's transport.
+const (
+	MessageTransport = "messages" // network faults drop whole messages
+	TCPTransport     = "tcp"      // they drop packets, which are retransmitted
+)

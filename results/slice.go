@@ -1,14 +1,13 @@
 package results
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
-
-// This file divides the work of one command among several machines that have no contact with each other.
-// Each machine computes the same assignment, and does only its own slice.
 
 // MaxSlices is the largest number of slices.
 const MaxSlices = 10_000
@@ -17,6 +16,7 @@ const MaxSlices = 10_000
 const SliceFlag = "--slice"
 
 // A Slice is one of Count shares of the work. The zero value is the whole work. In JSON it is a string such as "2/6".
+// The machines that divide a command have no contact. Each computes the same assignment, and does only its own slice.
 type Slice struct {
 	Index int // from 1
 	Count int
@@ -74,4 +74,25 @@ func (s Slice) Command(words []string) []string {
 		return words
 	}
 	return append(words, SliceFlag, s.String())
+}
+
+// AssignSlices gives each group of work to one of count slices, and returns the index of each group's slice, from 1. The
+// weights are the estimated durations of the groups. They must not depend on the machine, or the slices would disagree.
+//
+// The longest remaining group goes to the slice with the least work so far, and ties go to the lower index. So no
+// slice exceeds the mean by more than one group.
+func AssignSlices(weights []time.Duration, count int) []int {
+	order := make([]int, len(weights))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(weights[b], weights[a]) })
+	assigned := make([]int, len(weights))
+	loads := make([]time.Duration, min(count, len(weights)))
+	for _, group := range order {
+		least := slices.Index(loads, slices.Min(loads))
+		loads[least] += max(weights[group], 1) // groups without an estimate are spread too
+		assigned[group] = least + 1
+	}
+	return assigned
 }

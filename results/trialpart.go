@@ -7,23 +7,15 @@ import (
 	"strings"
 )
 
-// This file names the parts of a trial, and finds those that belong together.
+// PartName returns the name of a part. The first has the name of the trial.
 //
 // A trial ends early if its cluster does not recover from an episode, if a placed leader has moved, or if its process
-// crashes, hangs or fails to start. The remaining episodes run in a further part, on a fresh cluster. Each part has
-// its own directory and its own summary.
+// crashes, hangs or fails to start. The remaining episodes run in a further part, on a fresh cluster. Each part has its
+// own directory and its own summary.
 //
 // A cluster has recovered when all nodes agree on one leader, and 95% of the requests were good in five consecutive
 // time buckets, with some on every node. A system that was slow before the first fault gets a longer deadline for this
 // test.
-//
-// For the whole trial, a maximum is the highest value of any part. Percentiles and worst windows are measured on the
-// requests of all parts, as if they had followed each other without a pause. Rates, ratios and costs are weighted by
-// the time or the requests of the parts. If a part is missing, no threshold passes, and comparisons leave the trial
-// out. A later part repeats the time before the first injection. Its requests do not count, so that the parts give the
-// values of a trial in one piece.
-
-// PartName returns the name of a part. The first has the name of the trial.
 func PartName(trial string, part int) string {
 	if part <= 1 {
 		return trial
@@ -55,6 +47,12 @@ func IsWholeTrial(f *Facts) bool { return AreAllParts(1, f) }
 
 // GroupParts returns the parts of each trial in their order, and the trials in order of first appearance. The parts may
 // come from several runs, whose trials have the same names.
+//
+// For the whole trial, a maximum is the highest value of any part. Percentiles and worst windows are measured on the
+// requests of all parts, as if they had followed each other without a pause. Rates, ratios and costs are weighted by
+// the time or the requests of the parts. If a part is missing, no threshold passes, and comparisons leave the trial
+// out. A later part repeats the time before the first injection. Its requests do not count, so that the parts give the
+// values of a trial in one piece.
 func GroupParts[T any](parts []T, facts func(T) *Facts) (trials [][]T) {
 	byName := map[string][]int{} // indexes of trials
 	for _, part := range parts {

@@ -1,6 +1,10 @@
 package results
 
-import "time"
+import (
+	"time"
+
+	"nines/bench"
+)
 
 // Usage is the resource usage of a trial's process and machine in the measured period. Divide a duration
 // by the period's length to get a fraction.
@@ -40,4 +44,13 @@ type Noise struct {
 func (f *Facts) SaturatedCPUs() bool {
 	const share = 0.6
 	return f.Usage != nil && f.Usage.Machine != nil && f.Usage.Machine.Stalled.Seconds() > share*f.Duration.Seconds()
+}
+
+// WorkloadCost is what a cluster used while it served only the workload, after the final reads of a trial.
+type WorkloadCost struct {
+	Duration  time.Duration `json:"duration_ns"`
+	Requests  int           `json:"requests"` // those that succeeded; 0 if nothing was measured
+	CPU       time.Duration `json:"cpu_ns"`
+	ServerCPU time.Duration `json:"server_cpu_ns,omitempty"` // a part of CPU
+	Cost      bench.Cost    `json:"cost"`
 }

@@ -13,14 +13,12 @@ import (
 	"nines/workloads/election"
 )
 
-// This file holds what the client of a server may do besides opening sessions, as one struct of functions.
-//
-// A client offers a function by having a method with the name and the signature of a field of [ClientFuncs]. A client that
-// wraps another embeds the other's ClientFuncs, and declares a method only for a function that it changes. Callers find
-// both through [FuncsOf]. A type assertion would miss the functions that a wrapper passes on.
-
 // ClientFuncs are the optional functions of a client. Each is nil if the client lacks it. keys is always the prefix of all
 // keys of a trial or a watch.
+//
+// A client offers a function by having a method with the name and the signature of a field. A client that wraps another
+// embeds the other's ClientFuncs, and declares a method only for a function that it changes. Callers find both through
+// [FuncsOf]. A type assertion would miss the functions that a wrapper passes on.
 type ClientFuncs struct {
 	// Before the first request.
 

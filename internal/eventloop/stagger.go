@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// This file keeps the nodes of a cluster from being woken at the same instant of virtual time.
+// A Stagger gives each microsecond to at most one node, so that the nodes of a cluster are not woken at the same
+// instant of virtual time. The zero value is ready for use.
 //
 // Real machines never start, or receive a broadcast, in the same nanosecond. In virtual time they do, so nodes that
 // seed a generator from the clock would draw the same timeouts, and split every vote.
@@ -13,8 +14,6 @@ import (
 // No two nodes of an outside system or a Go service receive a message in the same microsecond. Neither do the nodes of
 // an outside system start, get a request or leave a disk stall together. A node waits at most 1 µs for each other node.
 // A system with an event loop is not delayed.
-
-// A Stagger gives each microsecond to at most one node. The zero value is ready for use.
 type Stagger struct {
 	mu   sync.Mutex
 	last int64 // the latest microsecond that was given away, in Unix time

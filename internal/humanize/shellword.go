@@ -5,13 +5,11 @@ import (
 	"strings"
 )
 
-// This file quotes the words of the commands that nines prints, so that a user can paste them into
-// sh, bash or zsh.
-
 // plain matches a word that no shell interprets. zsh expands an equals sign at the start of a word.
 var plain = regexp.MustCompile(`^[\pL\pN_@%+:,./-][\pL\pN_@%+:,./=-]*$`)
 
-// ShellWord returns the text as one word of a command, in quotes if it needs them.
+// ShellWord returns the text as one word of a command, in quotes if it needs them. A user can paste the result into sh,
+// bash or zsh.
 func ShellWord(text string) string {
 	if plain.MatchString(text) {
 		return text

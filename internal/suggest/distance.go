@@ -1,7 +1,7 @@
 package suggest
 
-// EditDistance returns the Levenshtein distance between a and b, in bytes.
-func EditDistance(a, b string) int {
+// editDistance returns the Levenshtein distance between a and b, in bytes.
+func editDistance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j

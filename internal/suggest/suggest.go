@@ -48,7 +48,7 @@ func Name(name string, known []string) string {
 			return known[i]
 		}
 	}
-	if meant := Typo(name, known); meant != "" {
+	if meant := typo(name, known); meant != "" {
 		return meant
 	}
 	return completion(name, known)
@@ -73,8 +73,8 @@ const (
 	longName    = 8 // from this length on, a name may have two slips
 )
 
-// Typo returns the known name of which name is a typo, or "". A typo keeps the first letter and the digits.
-func Typo(name string, known []string) string {
+// typo returns the known name of which name is a typo, or "". A typo keeps the first letter and the digits.
+func typo(name string, known []string) string {
 	typed := letters(name)
 	least := wrongLetter
 	if len(typed) >= longName {

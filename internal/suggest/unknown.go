@@ -26,7 +26,7 @@ func Unknown(what, name string, known []string) error {
 func Nearest(name string, known []string) string {
 	best, fewest := "", len(name)/3+2
 	for _, k := range known {
-		if d := EditDistance(strings.ToLower(name), strings.ToLower(k)); d < fewest {
+		if d := editDistance(strings.ToLower(name), strings.ToLower(k)); d < fewest {
 			best, fewest = k, d
 		}
 	}

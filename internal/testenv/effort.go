@@ -5,11 +5,9 @@ import (
 	"testing"
 )
 
-// This file sets how much work the conformance suite does in the tests of this repository, which run
-// it some forty times. A test that calls neither [Primary] nor [Variant], such as that of a user's own adapter,
-// gets the full suite, always with the same seeds.
-
-// An Effort is the number of generated cases in one run of the suite.
+// An Effort is the number of generated cases in one run of the conformance suite, which the tests of this repository
+// run some forty times. A test that calls neither [Primary] nor [Variant], such as that of a user's own adapter, gets
+// the full suite, always with the same seeds.
 type Effort struct {
 	// Storms is the least number of seeds for each kind of storm. More follow, up to [MostStorms], while too few
 	// operations have succeeded.

@@ -14,11 +14,8 @@ import (
 	"time"
 )
 
-// This file runs the steps of a make target, and summarizes what did not run and what failed.
-//
-// A step is one command. If it is go test -json, its results are printed as go test prints them without -v.
-
-// A Run records steps, which can run concurrently. Its zero value is ready for use.
+// A Run records the steps of a make target, which can run concurrently. A step is one command. If it is go test -json,
+// its results are printed as go test prints them without -v. The zero value is ready for use.
 type Run struct {
 	mu       sync.Mutex
 	steps    int

@@ -11,10 +11,6 @@ import (
 	"slices"
 )
 
-// This file reads a file of certificate authorities as OpenSSL does, and so as psql, mysql, mariadb, mongosh
-// and redis-cli do. They trust a chain only if it ends at a self-signed certificate, where Go trusts every certificate
-// of the file.
-
 // ParseAuthorities returns the certificates of a PEM file.
 func ParseAuthorities(data []byte) (all []*x509.Certificate) {
 	for block, rest := pem.Decode(data); block != nil; block, rest = pem.Decode(rest) {
@@ -36,6 +32,9 @@ func NoRootError(file string, c *x509.Certificate) error {
 }
 
 // Rooted returns the certificates of a file that lead to a root in the same file.
+//
+// It reads the file as OpenSSL does, and so as psql, mysql, mariadb, mongosh and redis-cli do. They trust a chain only
+// if it ends at a self-signed certificate, where Go trusts every certificate of the file.
 func Rooted(file string) (*x509.CertPool, error) {
 	data, err := os.ReadFile(file)
 	if err != nil {

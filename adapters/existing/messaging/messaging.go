@@ -28,10 +28,6 @@ import (
 	"nines/internal/sleep"
 )
 
-// Untracked is the ID of the messages that only test a connection. No workload uses it, and consumers do not
-// record it.
-const Untracked = bench.UntrackedValue
-
 // Poll is how long a client waits for a message in one [bench.Receive].
 const Poll = 250 * time.Millisecond
 
@@ -112,7 +108,7 @@ func (c *Consumers) consume(node int) error {
 			return err
 		}
 		c.failures.observe(node, len(c.cluster.Nodes()), err)
-		if r.Value != bench.IdleValue && r.Value != Untracked {
+		if r.Value != bench.IdleValue && r.Value != bench.UntrackedValue {
 			c.received(bench.Sample{
 				Due: asked, Sent: asked, Done: time.Since(c.base), Session: id, Result: r.Value, Node: uint16(node),
 				Kind: bench.Receive, Outcome: bench.OK, Class: bench.Delivery, Tries: 1,

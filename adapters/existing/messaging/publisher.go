@@ -42,7 +42,7 @@ func (p *publisher) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
 	switch err := p.consumers.history.Err(); {
 	case err != nil:
 		return bench.Reply{}, fmt.Errorf("%w: %w", err, bench.ErrRejected)
-	case op.Arg == bench.IdleValue || op.Arg == Untracked:
+	case op.Arg == bench.IdleValue || op.Arg == bench.UntrackedValue:
 		return p.Client.Do(ctx, op)
 	case op.Kind == bench.Read:
 		return p.probeDelivery(ctx, op)

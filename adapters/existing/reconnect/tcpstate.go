@@ -5,10 +5,9 @@ import (
 	"net"
 )
 
-// This file reads the kernel's view of a TCP connection. It tells a connection that the server closed
-// while it was idle, which is no failure, from one on which the server dropped a request.
-
-// A TCPState describes a connection that this process has opened. It is known only on Linux.
+// A TCPState is the kernel's view of a connection that this process has opened. It tells a connection that the server
+// closed while it was idle, which is no failure, from one on which the server dropped a request. It is known only on
+// Linux.
 type TCPState struct {
 	Known        bool
 	Acknowledged uint64 // how many bytes the peer has acknowledged

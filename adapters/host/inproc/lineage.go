@@ -2,9 +2,6 @@ package inproc
 
 import "sync"
 
-// This file finds the first command in which two state machines differ. A digest identifies all commands before it,
-// so the digests of a cluster form a tree, whichever node computed them, and whether or not it has restarted since.
-
 // lineageCapacity is the number of commands that a [lineage] remembers.
 const lineageCapacity = 1 << 16
 
@@ -12,6 +9,9 @@ const lineageCapacity = 1 << 16
 type step struct{ index, before, after uint64 }
 
 // A lineage has the latest commands that one node has applied. It is safe for concurrent use, and its zero value is empty.
+//
+// It finds the first command in which two state machines differ. A digest identifies all commands before it, so the
+// digests of a cluster form a tree, whichever node computed them, and whether or not it has restarted since.
 type lineage struct {
 	mu    sync.Mutex
 	steps []step // a ring, once it is full

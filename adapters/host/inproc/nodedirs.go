@@ -10,7 +10,7 @@ import (
 	"nines/internal/reaper"
 )
 
-// This file has the real directories of in-process nodes that write their own files.
+// A nodeDirs holds a real directory for each node of a cluster whose nodes write their own files.
 //
 // A node's directory survives its restarts, and is empty again when the node is replaced. It is below TMPDIR, or below
 // the trial's directory with disk.kind: files. It is removed after the trial, also if nines is killed, except on
@@ -19,8 +19,6 @@ import (
 // After a crash, the node gets its files back as they were at that moment, without what the library wrote while it was
 // closed. In real time, a library may write too often for a consistent copy. It then keeps its files as Close leaves
 // them, and the node's log has a warning.
-
-// A nodeDirs holds a directory for each node of a cluster.
 type nodeDirs struct {
 	path       string
 	stopReaper func()

@@ -17,6 +17,9 @@ import (
 )
 
 // A Client accesses the objects of one namespace.
+//
+// client-go reads the kubeconfig, authenticates and runs commands in pods. Objects are plain JSON, because the typed
+// clientset would add minutes to the build.
 type Client struct {
 	Namespace string
 	config    *rest.Config
@@ -202,4 +205,27 @@ func (c *Client) send(ctx context.Context, method, path string, params url.Value
 		status.Message = fmt.Sprintf("%s %s: %s: %s", method, path, resp.Status, strings.TrimSpace(string(text)))
 	}
 	return nil, status
+}
+
+// An Access selects a cluster and a namespace. The zero Access is what kubectl uses without flags.
+type Access struct {
+	File      string // a kubeconfig; defaults to the files in KUBECONFIG, or ~/.kube/config
+	Context   string // defaults to the current context
+	Namespace string // defaults to the context's namespace
+}
+
+// Connect reads the kubeconfig and sends no request. get looks up environment variables.
+func (a Access) Connect(get func(name string) string) (*Client, error) {
+	loaded, err := LoadConfig(Selection(a), get)
+	if err != nil {
+		return nil, err
+	}
+	c := &Client{Namespace: loaded.Namespace, config: loaded.REST}
+	if c.base, _, err = rest.DefaultServerUrlFor(c.config); err != nil {
+		return nil, fmt.Errorf("kubeconfig: %w", err)
+	}
+	if c.http, err = rest.HTTPClientFor(c.config); err != nil {
+		return nil, fmt.Errorf("kubeconfig: %w", err)
+	}
+	return c, nil
 }

@@ -48,15 +48,15 @@ func ReadOverlay(path string) (Overlay, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, err := ParseOverlay(data)
+	o, err := parseOverlay(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return o, nil
 }
 
-// ParseOverlay parses an overlay in YAML, and rejects fields that a pod template does not have.
-func ParseOverlay(data []byte) (o Overlay, err error) {
+// parseOverlay parses an overlay in YAML, and rejects fields that a pod template does not have.
+func parseOverlay(data []byte) (o Overlay, err error) {
 	if data, err = yaml.YAMLToJSONStrict(data); err != nil {
 		return nil, err
 	}

@@ -27,7 +27,7 @@ spec:
 `
 
 func TestApply(t *testing.T) {
-	o, err := ParseOverlay([]byte(`
+	o, err := parseOverlay([]byte(`
 metadata: {labels: {team: db}}
 spec:
   securityContext: {runAsUser: 1000680000, runAsNonRoot: null}
@@ -71,7 +71,7 @@ func TestParseErrors(t *testing.T) {
 		"spec: {containers: [{name: nine}]}",
 		"metadata: {labels: {app.kubernetes.io/part-of: shop}}",
 	} {
-		_, err := ParseOverlay([]byte(text))
+		_, err := parseOverlay([]byte(text))
 		messages.Error(t, text, err)
 	}
 }
@@ -82,7 +82,7 @@ func FuzzParse(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if o, err := ParseOverlay([]byte(text)); err == nil {
+		if o, err := parseOverlay([]byte(text)); err == nil {
 			if _, err := o.Apply(decode(t, pod)); err != nil {
 				t.Error(err)
 			}

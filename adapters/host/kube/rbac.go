@@ -2,6 +2,8 @@ package kube
 
 import (
 	"cmp"
+	"context"
+	"net/http"
 	"slices"
 	"strings"
 )
@@ -57,4 +59,17 @@ func add(rules []Rule, r Rule, verb string) []Rule {
 	}
 	r.Verbs = []string{verb}
 	return append(rules, r)
+}
+
+// Denied reports whether the server says that the user may not apply a verb to a resource, such as pods
+// or pods/eviction, in the namespace.
+func (c *Client) Denied(ctx context.Context, verb, group, resource string) (bool, error) {
+	resource, subresource, _ := strings.Cut(resource, "/")
+	review := Object{
+		"apiVersion": "authorization.k8s.io/v1", "kind": "SelfSubjectAccessReview",
+		"spec": Object{"resourceAttributes": Object{"namespace": c.Namespace, "verb": verb, "group": group, "resource": resource, "subresource": subresource}},
+	}
+	var result struct{ Status *struct{ Allowed bool } }
+	err := c.do(ctx, http.MethodPost, "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", nil, review, &result)
+	return err == nil && result.Status != nil && !result.Status.Allowed, err
 }

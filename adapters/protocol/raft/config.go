@@ -84,8 +84,8 @@ func New(cfg Config) step.New {
 	return func(env step.Config) (step.Machine, error) { return newNode(cfg, env) }
 }
 
-// TransferRequest is the argument of [step.Transfers].
-func TransferRequest(to int) any { return &transferLeader{to} }
+// transferRequest is the argument of [step.Transfers].
+func transferRequest(to int) any { return &transferLeader{to} }
 
 // tick is the resolution of a machine's clock.
 const tick = 10 * time.Microsecond
@@ -96,5 +96,5 @@ func Open(cfg Config) (replica.Open, error) {
 		return nil, fmt.Errorf("raft: %w", err)
 	}
 	local := func(c *replica.Call) bool { return cfg.Reads == ReadLocal && c.Op.Kind == bench.Read }
-	return step.Open(New(cfg), step.Serves(local), step.Transfers(TransferRequest), step.Tick(tick)), nil
+	return step.Open(New(cfg), step.Serves(local), step.Transfers(transferRequest), step.Tick(tick)), nil
 }

@@ -17,10 +17,8 @@ import (
 	"nines/internal/sleep"
 )
 
-// This file accesses NATS through its official client library. The keys are in a JetStream
-// key-value bucket with a replica on each node, and messages are in such a stream.
-
-// bucket is the name of the bucket that holds all keys.
+// bucket is the name of the JetStream key-value bucket that holds all keys. It has a replica on each node, and so has
+// the stream of the messages.
 const bucket = "nines"
 
 // Server is the adapter for NATS. All sessions with a node share one connection, as they would in an

@@ -158,7 +158,7 @@ func (s *streamSession) noteUnserved(why string) {
 // acknowledge waits for the response only if the message is a test of the connection, which then shows whether
 // the user may acknowledge. Without an acknowledgement, NATS delivers the message again.
 func (s *streamSession) acknowledge(ctx context.Context, m *natsgo.Msg) error {
-	if stored.ID(m.Data) != messaging.Untracked {
+	if stored.ID(m.Data) != bench.UntrackedValue {
 		_ = m.Ack()
 		return nil
 	}

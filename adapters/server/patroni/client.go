@@ -18,10 +18,8 @@ import (
 	"nines/adapters/server/wire/database"
 )
 
-// This file accesses PostgreSQL with Patroni through pgx, both as an application would and
-// for probes.
-
-// Server is the adapter for PostgreSQL with Patroni. It implements [server.Server] and [server.Opener].
+// Server is the adapter for PostgreSQL with Patroni. It implements [server.Server] and [server.Opener]. It uses pgx,
+// both as an application would and for probes.
 type Server struct {
 	Config
 	dcs      *etcd.Server

@@ -31,7 +31,7 @@ func (c Config) file(self int, all []host.Place, user string) string {
 	}}
 	return native.Merge(defaults, user, section{
 		"scope": scope, "name": me.Name,
-		"restapi": section{"listen": me.ClientAt(RESTPort), "connect_address": me.PeerAt(RESTPort)},
+		"restapi": section{"listen": me.ClientAt(restPort), "connect_address": me.PeerAt(restPort)},
 		"etcd3":   section{"hosts": members},
 		// By default Patroni arms the machine's watchdog, which would reboot the machine when a fault
 		// pauses Patroni.

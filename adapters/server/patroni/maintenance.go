@@ -93,19 +93,19 @@ func (r replication) checkSynchronous(leader string, state syncState) error {
 	return errors.New(leader + " has no synchronous standby")
 }
 
-// syncState is the value of [SyncKey].
+// syncState is the value of [syncKey].
 type syncState struct {
 	Leader   string `json:"leader"`
 	Standbys string `json:"sync_standby"` // separated by commas
 }
 
 func (s *store) syncState(ctx context.Context) (state syncState, err error) {
-	e, err := s.get(ctx, SyncKey)
+	e, err := s.get(ctx, syncKey)
 	if err != nil || e.value == "" {
 		return state, err
 	}
 	if err := json.Unmarshal([]byte(e.value), &state); err != nil {
-		return state, fmt.Errorf("parse %s: %w", SyncKey, err)
+		return state, fmt.Errorf("parse %s: %w", syncKey, err)
 	}
 	return state, nil
 }

@@ -86,14 +86,14 @@ func Parse(settings map[string]string) (c Config, err error) {
 	if c.Pool, err = strconv.Atoi(settings["pool"]); err != nil || c.Pool < 1 || c.Pool > maxPoolSize {
 		return c, fmt.Errorf("pool: %q: want 1 to %d connections", settings["pool"], maxPoolSize)
 	}
-	if c.Route, err = route.Parse(settings["route"], Routes()...); err != nil {
+	if c.Route, err = route.Parse(settings["route"], routes()...); err != nil {
 		return c, err
 	}
 	return c, nil
 }
 
-// Routes returns the routes by which an application can reach the primary.
-func Routes() []route.Route {
+// routes returns the routes by which an application can reach the primary.
+func routes() []route.Route {
 	return []route.Route{route.Hosts, route.HAProxy, route.PgBouncer, route.Nodes}
 }
 
@@ -102,7 +102,7 @@ const maxPoolSize = 60
 
 // The default ports.
 const (
-	RESTPort = "8008"
+	restPort = "8008"
 )
 
 // The database users. They need no password, because the trial's network is private.
@@ -117,11 +117,11 @@ const (
 	schemaFile = "schema.sql"
 )
 
-// LeaderKey is the etcd key that holds the name of the leader.
-const LeaderKey = "/service/" + scope + "/leader"
+// leaderKey is the etcd key that holds the name of the leader.
+const leaderKey = "/service/" + scope + "/leader"
 
-// SyncKey is the etcd key that lists the synchronous standbys.
-const SyncKey = "/service/" + scope + "/sync"
+// syncKey is the etcd key that lists the synchronous standbys.
+const syncKey = "/service/" + scope + "/sync"
 
 // Processes returns the processes of the node at all[self].
 func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Process {
@@ -136,7 +136,7 @@ func (c Config) Processes(self int, all []host.Place, w *host.World) []host.Proc
 		Data:  []string{"postgresql/pg_wal/0???????????????????????", "postgresql/base/*/1[6-9][0-9][0-9][0-9]"},
 		Argv:  host.AsUser(c.Patroni, configFile),
 		Files: map[string]string{configFile: c.file(self, all, own.Config), schemaFile: schema},
-		Ports: host.PortsOf(all[self].ClientAt(pgpool.DefaultPort), all[self].ClientAt(RESTPort)),
+		Ports: host.PortsOf(all[self].ClientAt(pgpool.DefaultPort), all[self].ClientAt(restPort)),
 		// Like patroni.service. Patroni exits if it cannot reach etcd while it starts.
 		RestartOnFailure: true,
 	}.With(own))

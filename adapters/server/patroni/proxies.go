@@ -48,7 +48,7 @@ listen primary
     default-server inter 3s fall 3 rise 2 on-marked-down shutdown-sessions
 `, at)
 	for _, p := range all {
-		addr, port, _ := net.SplitHostPort(p.ClientAt(RESTPort)) // ClientAt returns host:port
+		addr, port, _ := net.SplitHostPort(p.ClientAt(restPort)) // ClientAt returns host:port
 		fmt.Fprintf(&b, "    server %s %s maxconn 100 check addr %s port %s\n", p.Name, p.ClientAt(pgpool.DefaultPort), addr, port)
 	}
 	const file = "haproxy.cfg"

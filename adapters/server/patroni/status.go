@@ -53,7 +53,7 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 	} else {
 		st.Committed = st.Applied
 	}
-	lock, err := n.store.get(ctx, LeaderKey)
+	lock, err := n.store.get(ctx, leaderKey)
 	if err != nil {
 		return st, err // PostgreSQL replicates without etcd
 	}

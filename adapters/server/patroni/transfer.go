@@ -44,7 +44,7 @@ func (s *Server) Switchover() (timeout time.Duration, choosesSuccessor bool) {
 
 // callREST sends a request to a node's Patroni, on a connection of its own.
 func callREST(ctx context.Context, method string, at host.Place, path string, body []byte) (*http.Response, error) {
-	req, err := http.NewRequestWithContext(ctx, method, "http://"+at.ClientAt(RESTPort)+path, bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, method, "http://"+at.ClientAt(restPort)+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}

@@ -16,11 +16,9 @@ import (
 	"nines/bench"
 )
 
-// This file implements a two-phase commit coordinator for PostgreSQL, which runs as a process
-// on each node, and the client for these coordinators.
-
-// Server is the adapter for two-phase commit over PostgreSQL. All sessions with a node share one
-// connection. It implements [nines/adapters/server.Server].
+// Server is the adapter for two-phase commit over PostgreSQL. It is the client of the coordinators, of which one runs
+// as a process on each node. All sessions with a node share one connection. It implements
+// [nines/adapters/server.Server].
 type Server struct {
 	Config
 

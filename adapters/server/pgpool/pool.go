@@ -179,7 +179,7 @@ func (p *pool) Query(ctx context.Context, query string) (string, error) {
 
 // Rows implements [database.Pool].
 func (p *pool) Rows(ctx context.Context, table string, visit func(string, database.Row) bool) error {
-	return p.with(ctx, func(c *pgx.Conn) error { return Rows(ctx, c, table, visit) })
+	return p.with(ctx, func(c *pgx.Conn) error { return rows(ctx, c, table, visit) })
 }
 
 // Close implements [database.Pool].

@@ -92,9 +92,9 @@ func (s statements) compareAndSwap(ctx context.Context, op *bench.Op) (bench.Rep
 	}
 }
 
-// Rows visits each row that a node stores, with a digest in place of its data. A table that does not exist
+// rows visits each row that a node stores, with a digest in place of its data. A table that does not exist
 // has no rows.
-func Rows(ctx context.Context, c *pgx.Conn, table string, visit func(string, database.Row) bool) error {
+func rows(ctx context.Context, c *pgx.Conn, table string, visit func(string, database.Row) bool) error {
 	rows, _ := c.Query(ctx, `select key, id, md5(padding) from `+quote(table)) // rows.Err returns the error
 	defer rows.Close()
 	for rows.Next() {

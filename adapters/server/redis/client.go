@@ -17,13 +17,10 @@ import (
 	"nines/bench"
 )
 
-// This file accesses Redis with Sentinel, and Redis Cluster, through the go-redis client library.
+// Server is the adapter for Redis with Sentinel, on the go-redis client library. It implements [server.Server].
 //
-// With Sentinel, each session is co-located with one node. It finds the master through that node's Sentinel and sends
-// its requests over that node's links. When the master is isolated, there are therefore clients on both
-// sides of the partition.
-
-// Server is the adapter for Redis with Sentinel. It implements [nines/adapters/server.Server].
+// Each session is co-located with one node. It finds the master through that node's Sentinel and sends its requests
+// over that node's links. When the master is isolated, there are therefore clients on both sides of the partition.
 type Server struct {
 	Config
 	calls     sync.WaitGroup // calls in flight, including abandoned ones

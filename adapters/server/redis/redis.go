@@ -48,7 +48,7 @@ func Parse(settings map[string]string) (c Config, err error) {
 	if c.DownAfter, err = parseMilliseconds(settings, "down-after"); err != nil {
 		return c, err
 	}
-	c.Route, err = route.Parse(settings["route"], Routes()...)
+	c.Route, err = route.Parse(settings["route"], routes()...)
 	return c, err
 }
 
@@ -75,8 +75,8 @@ func parseMilliseconds(settings map[string]string, name string) (time.Duration, 
 	return d, nil
 }
 
-// Routes returns the routes by which an application can reach the master.
-func Routes() []route.Route { return []route.Route{route.Nodes, route.Hosts, route.HAProxy} }
+// routes returns the routes by which an application can reach the master.
+func routes() []route.Route { return []route.Route{route.Nodes, route.Hosts, route.HAProxy} }
 
 // Fits returns an error if Redis with Sentinel cannot run on the given number of nodes.
 func Fits(nodes int) error {

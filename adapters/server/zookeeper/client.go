@@ -16,11 +16,8 @@ import (
 	"nines/internal/sleep"
 )
 
-// This file accesses ZooKeeper through the most widely used Go client library. Each key is
-// a znode.
-
-// Server is the adapter for ZooKeeper. All sessions with a node share one connection, as they would in
-// an application. It implements [nines/adapters/server.Server].
+// Server is the adapter for ZooKeeper, on the most widely used Go client library. Each key is a znode. All sessions
+// with a node share one connection, as they would in an application. It implements [server.Server].
 type Server struct {
 	Config
 	Access   Access // must be set before the first session
@@ -171,3 +168,14 @@ func (s *Server) Close() error {
 	s.calls.Wait()
 	return nil
 }
+
+// RemoveMember does nothing. The membership is static, and the new node has the same myid.
+func (*Server) RemoveMember(context.Context, host.Place, []host.Place) error { return nil }
+
+// AddMember returns the usual processes. The leader synchronizes an empty node before it serves.
+func (*Server) AddMember(_ context.Context, _ host.Place, _ []host.Place, usual []host.Process) ([]host.Process, error) {
+	return usual, nil
+}
+
+// PromoteMember does nothing. The new node votes from its start.
+func (*Server) PromoteMember(context.Context, host.Place, []host.Place) error { return nil }

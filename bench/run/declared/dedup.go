@@ -10,11 +10,6 @@ import (
 	"nines/bench"
 )
 
-// This file finds out whether an in-process system applies a repeated command only once. If it does, a trial can
-// resend a write whose outcome is unknown. If it does not, resending would make a correct system look inconsistent.
-//
-// The check runs on a cluster of its own, so it changes neither the data nor the random numbers of a trial.
-
 // DedupConditions are what a trial demands of a system. The check demands no more, because a system need not implement
 // the commands and the recovery that its trials never use.
 type DedupConditions struct {
@@ -27,6 +22,10 @@ type DedupConditions struct {
 }
 
 // CheckDedup returns nil if the system removed every duplicate, and otherwise the reason to doubt that it does.
+//
+// If a system applies a repeated command only once, a trial can resend a write whose outcome is unknown. Otherwise
+// resending would make a correct system look inconsistent. The check runs on a cluster of its own, so it changes
+// neither the data nor the random numbers of a trial.
 func CheckDedup(open replica.Open, timing replica.Timing, under DedupConditions) (err error) {
 	c, err := startDedup(open, timing, under)
 	if err != nil {

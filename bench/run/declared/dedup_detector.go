@@ -13,9 +13,9 @@ import (
 	"nines/chaos"
 )
 
-// A DuplicateDetector checks one system before its trials. Trials with the same settings and conditions share one check. The zero
+// A duplicateDetector checks one system before its trials. Trials with the same settings and conditions share one check. The zero
 // value is ready for use.
-type DuplicateDetector struct{ doubts map[variant]error }
+type duplicateDetector struct{ doubts map[variant]error }
 
 type variant struct {
 	settings string
@@ -23,7 +23,7 @@ type variant struct {
 }
 
 // CheckDedup is like the function [CheckDedup], under the conditions of a trial.
-func (d *DuplicateDetector) Check(open replica.Open, x *setup.Spec, w *host.World) error {
+func (d *duplicateDetector) Check(open replica.Open, x *setup.Spec, w *host.World) error {
 	if !x.Ready.Guarantees.Led() {
 		return errors.New("nines can test that only in a system with one leader")
 	}

@@ -46,7 +46,7 @@ func Outside(s system.System, warn func(text string)) setup.System {
 		p.Review = o.review
 		return p, nil
 	}
-	var detector DuplicateDetector
+	var detector duplicateDetector
 	row.Adjust = func(x *setup.Spec, w *host.World) {
 		w.Staggered = x.Virtual() // the built-in systems take no seed from the clock
 		configured, err := s.With(x.Settings)

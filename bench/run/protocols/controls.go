@@ -12,7 +12,16 @@ import (
 	"nines/results/measure/shard"
 )
 
-// A Control is a negative control: a deliberately broken system and a simulation that exposes its bug.
+// A Control is a negative control, which calibrates the checkers. It is a system with one deliberate bug, with a fault
+// schedule and a seed known to expose it. The correct system must pass under the same schedule and seed.
+//
+// It runs in the deterministic simulator of package sim, so its history is the same on every machine. Its broken system
+// also runs on other hosts, where the verdict is not known in advance.
+//
+// After a change to a protocol, the same seed produces a different run, and a control may no longer expose its bug. The
+// tests report that. To search for new seeds, run:
+//
+//	go test ./bench/run/protocols -run TestSearch -search 500 -v
 type Control struct {
 	Name    string // name of the broken system
 	Planted string // one-line description of the bug

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"nines/adapters/existing/footprint"
-	"nines/adapters/existing/messaging"
 	"nines/adapters/existing/reconnect"
 	"nines/adapters/existing/refusal"
 	"nines/bench"
@@ -136,7 +135,7 @@ func (t *Target) CheckWrites(ctx context.Context) (err error) {
 		if !t.Writes || t.endpoint(i).Protocol == nil {
 			return nil
 		}
-		_, failure := t.send(ctx, i, &bench.Op{Kind: bench.Write, Key: t.unusedKey(i), Arg: messaging.Untracked, Size: bench.MinValueSize})
+		_, failure := t.send(ctx, i, &bench.Op{Kind: bench.Write, Key: t.unusedKey(i), Arg: bench.UntrackedValue, Size: bench.MinValueSize})
 		refused := t.endpoint(i).Match(ctx, failure)
 		if refused == nil && t.Messages {
 			refused = t.checkConsumer(ctx, i)

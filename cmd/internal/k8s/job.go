@@ -51,7 +51,7 @@ func (*jobCmd) Help() string {
 }
 
 func (c *jobCmd) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
-	job := &Job{
+	job := &job{
 		Name: c.Name, Namespace: c.Namespace, Image: c.Image, Args: c.Command, Overlay: c.Overlay,
 		Secret: c.Secret, SecretKeys: c.SecretKey, SecretFiles: c.SecretFile,
 	}
@@ -90,7 +90,7 @@ func (c *jobCmd) Run(ctx context.Context, t console.Terminal, outside assembly.O
 	return err
 }
 
-func checkCommand(job *Job) error {
+func checkCommand(job *job) error {
 	name := job.Args[0]
 	onlyInSlices := name == "scorecard" || name == "explore"
 	switch {
@@ -106,7 +106,7 @@ func checkCommand(job *Job) error {
 }
 
 // parseCommand parses the Job's command, and rejects flags that cannot work in its pod. It returns nil after printing help.
-func parseCommand(t console.Terminal, job *Job) (*jobCommands, error) {
+func parseCommand(t console.Terminal, job *job) (*jobCommands, error) {
 	inner := new(jobCommands)
 	help := false
 	parser, err := kong.New(inner, kong.Name("nines"), kong.Writers(t.Err, t.Err), kong.Exit(func(int) { help = true }), cmdline.WithValueTypes())
@@ -132,7 +132,7 @@ func parseCommand(t console.Terminal, job *Job) (*jobCommands, error) {
 			return nil, exit.BadInput(fmt.Errorf("--%s cannot be used in a Job: %s", name, notInJob[name]))
 		}
 	}
-	if err := errors.Join(CheckOutput("--out", inner.Run.Out+inner.Watch.Out), CheckOutput("--junit", inner.Run.JUnit+inner.Watch.JUnit)); err != nil {
+	if err := errors.Join(checkOutput("--out", inner.Run.Out+inner.Watch.Out), checkOutput("--junit", inner.Run.JUnit+inner.Watch.JUnit)); err != nil {
 		return nil, exit.BadInput(err)
 	}
 	return inner, nil
@@ -161,7 +161,7 @@ func discard() console.Terminal {
 }
 
 // planRunJob validates the run without contacting anything, and adds what it needs to the job.
-func planRunJob(ctx context.Context, c run.Command, job *Job) error {
+func planRunJob(ctx context.Context, c run.Command, job *job) error {
 	if c.Namespace != "" && c.Namespace != job.Namespace {
 		return exit.BadInput(fmt.Errorf("the Job's Role is valid only in namespace %s: remove --namespace %s from the command", job.Namespace, c.Namespace))
 	}
@@ -199,24 +199,24 @@ func planRunJob(ctx context.Context, c run.Command, job *Job) error {
 // localFiles returns the files that a valid run of a scenario reads.
 func localFiles(c *run.Command, name string) (files []string) {
 	if file, data, _ := scenario.Open(name); file == name {
-		files = append(Referenced("", data, filepath.Dir(file), "."), file)
+		files = append(referenced("", data, filepath.Dir(file), "."), file)
 	}
 	return append(files, referencedFiles(c.Systems, c.Set)...)
 }
 
 // referencedFiles returns the files that the values of --systems and --set name.
 func referencedFiles(systems, sets []string) []string {
-	files := Referenced("systems", []byte(overrides.YAMLList(systems)), ".")
+	files := referenced("systems", []byte(overrides.YAMLList(systems)), ".")
 	for _, text := range sets {
 		set, _ := scenario.ParseSet(text)
-		files = append(files, Referenced(set.Path, []byte(set.Value), ".")...)
+		files = append(files, referenced(set.Path, []byte(set.Value), ".")...)
 	}
 	return files
 }
 
 // planWatchJob validates the watch without contacting anything, and adds its files to the job.
-func planWatchJob(ctx context.Context, c watch.Command, job *Job) error {
-	inSecret := func(value string) bool { return strings.HasPrefix(value, "@"+SecretDir+"/") }
+func planWatchJob(ctx context.Context, c watch.Command, job *job) error {
+	inSecret := func(value string) bool { return strings.HasPrefix(value, "@"+secretDir+"/") }
 	if c.Header = slices.DeleteFunc(c.Header, inSecret); inSecret(c.Data) {
 		c.Data = "unknown"
 	}
@@ -225,7 +225,7 @@ func planWatchJob(ctx context.Context, c watch.Command, job *Job) error {
 			job.Files = append(job.Files, file)
 		}
 	}
-	job.Files = append(job.Files, Referenced("systems", []byte(overrides.YAMLList([]string{c.System})), ".")...)
+	job.Files = append(job.Files, referenced("systems", []byte(overrides.YAMLList([]string{c.System})), ".")...)
 	c.Endpoints = job.AddEndpoints(c.Endpoints)
 	c.Credentials, c.JUnit, c.ValidateOnly = "", "", true
 	return c.Run(ctx, discard())

@@ -18,16 +18,16 @@ import (
 	"nines/results"
 )
 
-// MaxArchiveSize is the size of an archive whose encoding still fits in a container's log. The kubelet
+// maxArchiveSize is the size of an archive whose encoding still fits in a container's log. The kubelet
 // rotates a log at 10 MiB by default, and kubectl logs reads only the newest file.
-const MaxArchiveSize = 7_000_000
+const maxArchiveSize = 7_000_000
 
 // omittedFile lists the files that did not fit in the archive.
 const omittedFile = "OMITTED.txt"
 
-// WriteArchive writes the results as a gzip-compressed tar archive, in lines of base64. If it would
+// writeArchive writes the results as a gzip-compressed tar archive, in lines of base64. If it would
 // exceed maxSize bytes, it leaves out charts and then the largest files, and lists them in [omittedFile].
-func WriteArchive(w io.Writer, dir fs.FS, maxSize int) error {
+func writeArchive(w io.Writer, dir fs.FS, maxSize int) error {
 	entries, err := listFiles(dir)
 	if err != nil {
 		return err
@@ -62,8 +62,8 @@ func WriteArchive(w io.Writer, dir fs.FS, maxSize int) error {
 	return nil
 }
 
-// WriteWhole writes the archive of [WriteArchive] without a limit, and without encoding it.
-func WriteWhole(w io.Writer, dir fs.FS) error {
+// writeWhole writes the archive of [writeArchive] without a limit, and without encoding it.
+func writeWhole(w io.Writer, dir fs.FS) error {
 	entries, err := listFiles(dir)
 	if err != nil {
 		return err
@@ -77,9 +77,9 @@ func WriteWhole(w io.Writer, dir fs.FS) error {
 	return cmp.Or(writeEnd(buffered), buffered.Flush())
 }
 
-// fitsArchive reports whether [WriteArchive] would leave nothing out.
+// fitsArchive reports whether [writeArchive] would leave nothing out.
 func fitsArchive(dir fs.FS, maxSize int) (bool, error) {
-	err := WriteWhole(&boundedBuffer{new(bytes.Buffer), maxSize}, dir)
+	err := writeWhole(&boundedBuffer{new(bytes.Buffer), maxSize}, dir)
 	if errors.Is(err, errFull) {
 		return false, nil
 	}
@@ -138,7 +138,7 @@ func rank(name string) int {
 func writeMember(w io.Writer, name string, modified time.Time, size int64, content io.Reader) error {
 	zipped := gzip.NewWriter(w)
 	entry := tar.NewWriter(zipped)
-	if err := entry.WriteHeader(&tar.Header{Name: path.Join(ResultsDir, name), Mode: 0o644, ModTime: modified, Size: size}); err != nil {
+	if err := entry.WriteHeader(&tar.Header{Name: path.Join(resultsDir, name), Mode: 0o644, ModTime: modified, Size: size}); err != nil {
 		return err
 	}
 	if _, err := io.CopyN(entry, content, size); err != nil {

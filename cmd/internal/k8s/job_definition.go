@@ -15,22 +15,11 @@ import (
 	"nines/internal/redact"
 )
 
-// This file runs nines as a Kubernetes Job. [Job.Manifests] prints the objects on the user's
-// machine. In the pod, [Prepare] precedes the measurement, and [WriteArchive] follows it in a sidecar,
-// whose log keeps the results after the pod has ended.
-//
-// With slices, it is an Indexed Job. Its pods have no contact, and Kubernetes alone replaces those that are lost.
-// A [Fetcher] saves each slice from one pod, so that no trial counts twice. A pod whose results do not fit in the
-// log keeps running in [Hold] until they are fetched.
-//
-// Kubernetes can start a second pod for any Job. If the pods inject faults into one system, the first annotates its
-// Job with nines/started-by, and a later pod exits without injecting any.
-
 // Paths in the pod.
 const (
 	workDir    = "/work"
-	ResultsDir = "results" // relative to the working directory
-	SecretDir  = "/var/run/secrets/nines"
+	resultsDir = "results" // relative to the working directory
+	secretDir  = "/var/run/secrets/nines"
 )
 
 // The containers of the pod.
@@ -39,8 +28,18 @@ const (
 	resultsContainer = "results"
 )
 
-// A Job is a command of nines to run in a pod.
-type Job struct {
+// A job is a command of nines to run in a pod.
+//
+// [job.Manifests] prints the objects on the user's machine. In the pod, [prepare] precedes the measurement, and
+// [writeArchive] follows it in a sidecar, whose log keeps the results after the pod has ended.
+//
+// With slices, it is an Indexed Job. Its pods have no contact, and Kubernetes alone replaces those that are lost. A
+// [fetcher] saves each slice from one pod, so that no trial counts twice. A pod whose results do not fit in the log
+// keeps running in [hold] until they are fetched.
+//
+// Kubernetes can start a second pod for any Job. If the pods inject faults into one system, the first annotates its Job
+// with nines/started-by, and a later pod exits without injecting any.
+type job struct {
 	Name, Namespace, Image string
 	Args                   []string    // the command line, without the program
 	Files                  []string    // local files that the command reads
@@ -58,7 +57,7 @@ type Job struct {
 }
 
 // Check validates the names and the text of the arguments.
-func (j *Job) Check() error {
+func (j *job) Check() error {
 	var errs []error
 	check := func(flag, value string, problems []string) {
 		if len(problems) > 0 {
@@ -94,8 +93,8 @@ func (j *Job) Check() error {
 			errs = append(errs, fmt.Errorf("argument %d of the command has a control character or is not UTF-8", i+1))
 		case masked != j.Args[i]:
 			errs = append(errs, fmt.Errorf("argument %d of the command (%s) has a credential, which the Job would show to anyone who can read it: %s", i+1, masked, useSecret))
-		case strings.Contains(masked, SecretDir) && j.Secret == "":
-			errs = append(errs, fmt.Errorf("%s exists only in a Job with --secret", SecretDir))
+		case strings.Contains(masked, secretDir) && j.Secret == "":
+			errs = append(errs, fmt.Errorf("%s exists only in a Job with --secret", secretDir))
 		}
 	}
 	slices.SortFunc(errs, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
@@ -111,11 +110,11 @@ func isPlainText(text string) bool {
 	})
 }
 
-// CheckOutput returns an error unless an output path of the command is among the results that the
+// checkOutput returns an error unless an output path of the command is among the results that the
 // Job keeps.
-func CheckOutput(flag, output string) error {
-	if output != "" && !strings.HasPrefix(path.Clean(output), ResultsDir+"/") {
-		return fmt.Errorf("%s %s: a Job keeps only the directory %s: use a path below it", flag, output, ResultsDir)
+func checkOutput(flag, output string) error {
+	if output != "" && !strings.HasPrefix(path.Clean(output), resultsDir+"/") {
+		return fmt.Errorf("%s %s: a Job keeps only the directory %s: use a path below it", flag, output, resultsDir)
 	}
 	return nil
 }

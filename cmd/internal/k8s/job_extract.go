@@ -52,7 +52,7 @@ func extractFiles(entries *tar.Reader, name, dir string) error {
 		if err != nil {
 			return err
 		}
-		file := strings.TrimPrefix(path.Clean(h.Name), ResultsDir+"/")
+		file := strings.TrimPrefix(path.Clean(h.Name), resultsDir+"/")
 		switch {
 		case file == omittedFile:
 			return errOmitted

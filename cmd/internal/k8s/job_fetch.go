@@ -23,16 +23,16 @@ import (
 	"nines/results"
 )
 
-// A Cluster is the part of [api.Client] that a [Fetcher] uses.
-type Cluster interface {
+// A cluster is the part of [kube.Client] that a [fetcher] uses.
+type cluster interface {
 	Get(ctx context.Context, k kube.Kind, name string, params url.Values, into any) error
 	Log(ctx context.Context, pod string, params url.Values) (io.ReadCloser, error)
 	Output(ctx context.Context, pod, container string, argv ...string) (io.ReadCloser, error)
 }
 
-// A Fetcher saves the slices of an Indexed Job as they finish.
-type Fetcher struct {
-	Cluster Cluster
+// A fetcher saves the slices of an Indexed Job as they finish.
+type fetcher struct {
+	Cluster cluster
 	Name    string // of the Job
 	Parent  string // where the directory of the slices is created
 	// IdleTimeout is how long it waits while no missing slice has a running pod.
@@ -53,7 +53,7 @@ const (
 
 // Fetch returns the directory of the slices when each one is saved or lost. That directory belongs to one Job object,
 // and slices that it already has are kept. A lost slice is no error.
-func (f *Fetcher) Fetch(ctx context.Context) (dir string, err error) {
+func (f *fetcher) Fetch(ctx context.Context) (dir string, err error) {
 	job, err := f.open(ctx)
 	if err != nil {
 		return "", err
@@ -90,7 +90,7 @@ func (f *Fetcher) Fetch(ctx context.Context) (dir string, err error) {
 	}
 }
 
-func (f *Fetcher) open(ctx context.Context) (*snapshot, error) {
+func (f *fetcher) open(ctx context.Context) (*snapshot, error) {
 	if problems := validation.IsDNS1123Label(f.Name); len(problems) > 0 {
 		return nil, exit.BadInput(fmt.Errorf("--name %q: %s", f.Name, problems[0]))
 	}
@@ -111,7 +111,7 @@ func (f *Fetcher) open(ctx context.Context) (*snapshot, error) {
 }
 
 // advance fetches the slices that are ready, and reports whether a pod is still working on another.
-func (f *Fetcher) advance(ctx context.Context, job *snapshot) (running bool, err error) {
+func (f *fetcher) advance(ctx context.Context, job *snapshot) (running bool, err error) {
 	for _, s := range slices.Clone(f.waiting) {
 		done, err := f.fetchSlice(ctx, job, s)
 		switch {
@@ -134,7 +134,7 @@ func (f *Fetcher) advance(ctx context.Context, job *snapshot) (running bool, err
 }
 
 // fetchSlice reports whether there is nothing left to wait for.
-func (f *Fetcher) fetchSlice(ctx context.Context, job *snapshot, s results.Slice) (done bool, err error) {
+func (f *fetcher) fetchSlice(ctx context.Context, job *snapshot, s results.Slice) (done bool, err error) {
 	for _, p := range job.podsOf(s) {
 		held, err := f.holds(ctx, p)
 		if held {
@@ -165,13 +165,13 @@ func (f *Fetcher) fetchSlice(ctx context.Context, job *snapshot, s results.Slice
 	return true, f.fetchLog(ctx, p, s)
 }
 
-func (f *Fetcher) has(s results.Slice) bool {
+func (f *fetcher) has(s results.Slice) bool {
 	_, err := os.Stat(filepath.Join(f.dir, dirOf(s)))
 	return err == nil
 }
 
-// holds reports whether a pod waits in [Hold].
-func (f *Fetcher) holds(ctx context.Context, p *kube.Pod) (bool, error) {
+// holds reports whether a pod waits in [hold].
+func (f *fetcher) holds(ctx context.Context, p *kube.Pod) (bool, error) {
 	if !p.Ready() {
 		return false, nil
 	}
@@ -187,9 +187,9 @@ func (f *Fetcher) holds(ctx context.Context, p *kube.Pod) (bool, error) {
 }
 
 // fetchHeld copies the results out of a running pod, and then lets it exit.
-func (f *Fetcher) fetchHeld(ctx context.Context, p *kube.Pod, s results.Slice) error {
+func (f *fetcher) fetchHeld(ctx context.Context, p *kube.Pod, s results.Slice) error {
 	if !f.has(s) {
-		archive, err := f.Cluster.Output(ctx, p.Metadata.Name, mainContainer, HeldLink, "k8s", "send")
+		archive, err := f.Cluster.Output(ctx, p.Metadata.Name, mainContainer, heldLink, "k8s", "send")
 		if err != nil {
 			return err
 		}
@@ -199,14 +199,14 @@ func (f *Fetcher) fetchHeld(ctx context.Context, p *kube.Pod, s results.Slice) e
 		}
 	}
 	// The pod may exit before this command has, so an error says nothing. A pod that stays is removed with its Job.
-	if output, err := f.Cluster.Output(ctx, p.Metadata.Name, mainContainer, HeldLink, "k8s", "release"); err == nil {
+	if output, err := f.Cluster.Output(ctx, p.Metadata.Name, mainContainer, heldLink, "k8s", "release"); err == nil {
 		_, _ = io.Copy(io.Discard, output)
 		output.Close()
 	}
 	return nil
 }
 
-func (f *Fetcher) fetchLog(ctx context.Context, p *kube.Pod, s results.Slice) error {
+func (f *fetcher) fetchLog(ctx context.Context, p *kube.Pod, s results.Slice) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	log, err := f.Cluster.Log(ctx, p.Metadata.Name, url.Values{"container": {resultsContainer}})
@@ -217,7 +217,7 @@ func (f *Fetcher) fetchLog(ctx context.Context, p *kube.Pod, s results.Slice) er
 	return f.save(base64.NewDecoder(base64.StdEncoding, log), p, s)
 }
 
-func (f *Fetcher) save(archive io.Reader, p *kube.Pod, s results.Slice) error {
+func (f *fetcher) save(archive io.Reader, p *kube.Pod, s results.Slice) error {
 	if err := extractDir(archive, dirOf(s), f.dir); err != nil {
 		return fmt.Errorf("pod %s: %w", p.Metadata.Name, err)
 	}

@@ -115,7 +115,7 @@ func (c *fakeCluster) Log(_ context.Context, pod string, params url.Values) (io.
 	case p.log != "":
 		log.WriteString(p.log)
 	case err == nil:
-		err = WriteArchive(log, p.results(), MaxArchiveSize)
+		err = writeArchive(log, p.results(), maxArchiveSize)
 	}
 	return io.NopCloser(log), err
 }
@@ -123,14 +123,14 @@ func (c *fakeCluster) Log(_ context.Context, pod string, params url.Values) (io.
 func (c *fakeCluster) Output(_ context.Context, pod, _ string, argv ...string) (io.ReadCloser, error) {
 	c.commands = append(c.commands, pod+" "+argv[len(argv)-1])
 	out := new(bytes.Buffer)
-	return io.NopCloser(out), WriteWhole(out, c.pod(pod).results())
+	return io.NopCloser(out), writeWhole(out, c.pod(pod).results())
 }
 
 // fetch returns the pods whose results were saved, in the order of their slices, and the distinct lines of progress.
 func (c *fakeCluster) fetch(t *testing.T, parent string) (pods, progress string, took time.Duration, err error) {
 	synctest.Test(t, func(t *testing.T) {
 		c.began = time.Now()
-		f := Fetcher{Cluster: c, Name: "nines", Parent: parent, IdleTimeout: 10 * time.Minute, Print: func(format string, args ...any) {
+		f := fetcher{Cluster: c, Name: "nines", Parent: parent, IdleTimeout: 10 * time.Minute, Print: func(format string, args ...any) {
 			if line := strings.ReplaceAll(fmt.Sprintf(format+"\n", args...), parent+string(filepath.Separator), ""); !strings.Contains(progress, line) {
 				progress += line
 			}
@@ -230,10 +230,10 @@ func TestHasIndex(t *testing.T) {
 // A slice with a missing file would be merged as if it had fewer trials.
 func TestExtractsAllOrNothing(t *testing.T) {
 	var whole, outside, omitted bytes.Buffer
-	if err := WriteWhole(&whole, fstest.MapFS{"s/a": {Data: []byte("a")}, "s/b": {Data: []byte("bb")}}); err != nil {
+	if err := writeWhole(&whole, fstest.MapFS{"s/a": {Data: []byte("a")}, "s/b": {Data: []byte("bb")}}); err != nil {
 		t.Fatal(err)
 	}
-	if err := WriteWhole(&omitted, fstest.MapFS{"s/a": {}, omittedFile: {Data: []byte("s/b")}}); err != nil {
+	if err := writeWhole(&omitted, fstest.MapFS{"s/a": {}, omittedFile: {Data: []byte("s/b")}}); err != nil {
 		t.Fatal(err)
 	}
 	zipped := gzip.NewWriter(&outside)
@@ -263,16 +263,16 @@ func TestHold(t *testing.T) {
 	link := filepath.Join(t.TempDir(), "held")
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
-		if err := Hold(t.Context(), &log, results, MaxArchiveSize, link); err != nil || log.Len() > 0 {
+		if err := hold(t.Context(), &log, results, maxArchiveSize, link); err != nil || log.Len() > 0 {
 			t.Errorf("small results: %v, %s", err, &log)
 		}
 		began := time.Now()
 		time.AfterFunc(time.Hour, func() {
-			if err := Release(link); err != nil {
+			if err := release(link); err != nil {
 				t.Error(err)
 			}
 		})
-		err := Hold(t.Context(), &log, results, 50, link)
+		err := hold(t.Context(), &log, results, 50, link)
 		if took := time.Since(began); err != nil || took.Round(time.Minute) != time.Hour || log.String() != heldLine+"\n" {
 			t.Errorf("large results: %v after %v, %s", err, took, &log)
 		}

@@ -96,9 +96,9 @@ var fileField = regexp.MustCompile(`^(matrix\.)?systems(\.system)?$|^(matrix\.)?
 
 var listIndex = regexp.MustCompile(`\[[^]]*\]`)
 
-// Referenced returns the files that the YAML value of a scenario field names. The field of a whole
+// referenced returns the files that the YAML value of a scenario field names. The field of a whole
 // scenario is "". A relative path is looked up in each of dirs.
-func Referenced(field string, value []byte, dirs ...string) (files []string) {
+func referenced(field string, value []byte, dirs ...string) (files []string) {
 	var walk func(field string, v any)
 	walk = func(field string, v any) {
 		switch v := v.(type) {
@@ -141,7 +141,7 @@ var certificateParameter = regexp.MustCompile(`\b(sslrootcert|sslcert|sslkey)=([
 // AddEndpoints adds to the Job the local certificate files that a connection string names. It returns a
 // stand-in for the string that can be validated locally, without files or DNS records that only the pod
 // has.
-func (j *Job) AddEndpoints(endpoints string) string {
+func (j *job) AddEndpoints(endpoints string) string {
 	endpoints = certificateParameter.ReplaceAllStringFunc(endpoints, func(parameter string) string {
 		_, name, _ := strings.Cut(parameter, "=")
 		if isRegular(name) && name != systemCertificates {

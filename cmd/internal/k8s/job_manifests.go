@@ -22,7 +22,7 @@ const gracePeriod = 120
 
 // Manifests returns the Job and the objects that it needs, as a YAML stream. The Job is last, so that
 // the others exist when its pod starts.
-func (j *Job) Manifests() (string, error) {
+func (j *job) Manifests() (string, error) {
 	overlay, err := kube.ReadOverlay(j.Overlay)
 	if err != nil {
 		return "", fmt.Errorf("--overlay: %w", err)
@@ -74,7 +74,7 @@ func (j *Job) Manifests() (string, error) {
 // instructions returns a comment with the commands that the user needs next, and with the pods that
 // the Job creates. The removal takes two commands, because kubectl deletes all its objects before it waits
 // for any, and the pod needs its Role to end its faults.
-func (j *Job) instructions() string {
+func (j *job) instructions() string {
 	use := `# Follow:  kubectl -n %[1]s logs -f job/%[2]s
 # Results: kubectl -n %[1]s logs -f job/%[2]s -c results | base64 -d | tar xzv
 `
@@ -100,17 +100,17 @@ func (j *Job) instructions() string {
 // jobLabel is on every object of a Job, and has the Job's name.
 const jobLabel = "nines/job"
 
-func (j *Job) labels() object { return object{"app.kubernetes.io/name": "nines", jobLabel: j.Name} }
+func (j *job) labels() object { return object{"app.kubernetes.io/name": "nines", jobLabel: j.Name} }
 
-func (j *Job) object(apiVersion, kind string, fields object) object {
+func (j *job) object(apiVersion, kind string, fields object) object {
 	fields["apiVersion"], fields["kind"] = apiVersion, kind
 	fields["metadata"] = object{"name": j.Name, "namespace": j.Namespace, "labels": j.labels()}
 	return fields
 }
 
-// rules returns the RBAC rules that the command needs, plus the rule that lets [Prepare] claim a Job
+// rules returns the RBAC rules that the command needs, plus the rule that lets [prepare] claim a Job
 // that may run only once.
-func (j *Job) rules() (rules []object) {
+func (j *job) rules() (rules []object) {
 	for _, r := range j.Rules {
 		rules = append(rules, object{"apiGroups": []string{r.Group}, "resources": []string{r.Resource}, "verbs": r.Verbs})
 	}
@@ -120,8 +120,8 @@ func (j *Job) rules() (rules []object) {
 	return rules
 }
 
-func (j *Job) podTemplate(files []file) object {
-	results := object{"name": "results", "mountPath": path.Join(workDir, ResultsDir)}
+func (j *job) podTemplate(files []file) object {
+	results := object{"name": "results", "mountPath": path.Join(workDir, resultsDir)}
 	if j.Slices > 0 { // an overlay can give all pods the same volume
 		results["subPathExpr"] = "$(" + podVar + ")"
 	}
@@ -129,7 +129,7 @@ func (j *Job) podTemplate(files []file) object {
 	mounts := []object{results, {"name": "tmp", "mountPath": "/tmp"}}
 	if j.Secret != "" {
 		volumes = append(volumes, object{"name": "credentials", "secret": object{"secretName": j.Secret}})
-		mounts = append(mounts, object{"name": "credentials", "mountPath": SecretDir, "readOnly": true})
+		mounts = append(mounts, object{"name": "credentials", "mountPath": secretDir, "readOnly": true})
 	}
 	if len(files) > 0 {
 		volumes = append(volumes, object{"name": "files", "configMap": object{"name": j.Name}})
@@ -179,7 +179,7 @@ func (j *Job) podTemplate(files []file) object {
 	}
 }
 
-func (j *Job) container(name string, args []string, mounts []object) object {
+func (j *job) container(name string, args []string, mounts []object) object {
 	return object{
 		"name": name, "image": j.Image, "args": args, "workingDir": workDir, "volumeMounts": mounts,
 		"securityContext": object{"allowPrivilegeEscalation": false, "readOnlyRootFilesystem": true, "capabilities": object{"drop": []string{"ALL"}}},
@@ -190,7 +190,7 @@ func podName() object {
 	return object{"name": podVar, "valueFrom": object{"fieldRef": object{"fieldPath": "metadata.name"}}}
 }
 
-func (j *Job) env() []object {
+func (j *job) env() []object {
 	env := []object{
 		{"name": "HOME", "value": "/tmp"},
 		podName(),
@@ -202,9 +202,9 @@ func (j *Job) env() []object {
 		env = append(env, object{"name": name, "valueFrom": object{"secretKeyRef": object{"name": j.Secret, "key": j.SecretKeys[name]}}})
 	}
 	for _, name := range slices.Sorted(maps.Keys(j.SecretFiles)) {
-		env = append(env, object{"name": name, "value": path.Join(SecretDir, j.SecretFiles[name])})
+		env = append(env, object{"name": name, "value": path.Join(secretDir, j.SecretFiles[name])})
 	}
-	if len(j.SecretKeys)+len(j.SecretFiles) > 0 || slices.ContainsFunc(j.Args, func(arg string) bool { return strings.Contains(arg, SecretDir) }) {
+	if len(j.SecretKeys)+len(j.SecretFiles) > 0 || slices.ContainsFunc(j.Args, func(arg string) bool { return strings.Contains(arg, secretDir) }) {
 		env = append(env, object{"name": mappedVar, "value": "true"})
 	}
 	return env

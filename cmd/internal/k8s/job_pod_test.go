@@ -101,12 +101,12 @@ func TestArchive(t *testing.T) {
 	}
 	archive := func(maxSize int) map[string]string {
 		var log bytes.Buffer
-		if err := WriteArchive(&log, dir, maxSize); err != nil {
+		if err := writeArchive(&log, dir, maxSize); err != nil {
 			t.Fatal(err)
 		}
 		return extract(t, &log)
 	}
-	if got := archive(MaxArchiveSize); !maps.Equal(got, want) {
+	if got := archive(maxArchiveSize); !maps.Equal(got, want) {
 		t.Errorf("%d files, or their contents differ", len(got))
 	}
 	dir["run/charts/a.png"] = &fstest.MapFile{Data: samples[:15_000]}

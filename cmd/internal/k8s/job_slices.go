@@ -35,7 +35,7 @@ func checkSliceTrials(trials []assembly.Trial) error {
 	return nil
 }
 
-func planScorecardJob(ctx context.Context, c scorecard.Command, outside assembly.Outside, job *Job) error {
+func planScorecardJob(ctx context.Context, c scorecard.Command, outside assembly.Outside, job *job) error {
 	c.Secrets, c.Outside, c.Slice = redact.FromContext(ctx), outside, job.FirstSlice()
 	trials, err := exit.InterruptibleValue(ctx, c.Validate)
 	if err != nil {
@@ -45,7 +45,7 @@ func planScorecardJob(ctx context.Context, c scorecard.Command, outside assembly
 	return checkSliceTrials(trials)
 }
 
-func planSearchJob(ctx context.Context, c explore.Command, outside assembly.Outside, job *Job) error {
+func planSearchJob(ctx context.Context, c explore.Command, outside assembly.Outside, job *job) error {
 	c.Slice = job.FirstSlice()
 	trials, err := c.Validate(ctx, discard(), outside)
 	if err != nil {

@@ -20,10 +20,10 @@ const (
 
 const claimTimeout = 30 * time.Second
 
-// Prepare runs in the pod before the command. It sets the variables that the Secret provides. If claim
+// prepare runs in the pod before the command. It sets the variables that the Secret provides. If claim
 // names a Job, it fails unless this is the first time that a pod of that Job has come this far.
-func Prepare(ctx context.Context, claim string) error {
-	if err := exportSecret(SecretDir); err != nil || claim == "" {
+func prepare(ctx context.Context, claim string) error {
+	if err := exportSecret(secretDir); err != nil || claim == "" {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, claimTimeout)

@@ -41,7 +41,7 @@ type snapshot struct {
 }
 
 // observe reads the Job before its pods, so that every pod that the Job counts as ended is seen as ended.
-func observe(ctx context.Context, cluster Cluster, name string) (*snapshot, error) {
+func observe(ctx context.Context, cluster cluster, name string) (*snapshot, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	job := new(snapshot)

@@ -8,7 +8,7 @@ import (
 
 // addTrialsToJob gives a Job the permissions that the trials of a run need. It rejects trials that cannot
 // run in an unprivileged pod.
-func addTrialsToJob(j *Job, trials []assembly.Trial) error {
+func addTrialsToJob(j *job, trials []assembly.Trial) error {
 	for _, p := range trials {
 		if h := assembly.HostFor(p); h.Boxed || h.Listed {
 			return fmt.Errorf("a Job cannot run %s on host %s: add --endpoints for an existing cluster, or --host kubernetes", p.Label, h.Name)
@@ -27,7 +27,7 @@ func addTrialsToJob(j *Job, trials []assembly.Trial) error {
 }
 
 // addPodsToJob notes the objects that a trial on the Kubernetes host creates.
-func addPodsToJob(j *Job, x *assembly.Spec) error {
+func addPodsToJob(j *job, x *assembly.Spec) error {
 	what, err := x.Pods()
 	j.CreatesObjects, j.Privileged = true, j.Privileged || what.Privileged
 	return err

@@ -65,7 +65,7 @@ func (c *mergeCmd) fetch(ctx context.Context, t console.Terminal) (string, error
 	}
 	defer cluster.Close()
 	show := console.NewDisplay(t.Err, false)
-	fetcher := Fetcher{Cluster: cluster, Name: c.Name, Parent: c.parent(), IdleTimeout: idle, Print: show.LineOnce, Warn: show.LineOnce}
+	fetcher := fetcher{Cluster: cluster, Name: c.Name, Parent: c.parent(), IdleTimeout: idle, Print: show.LineOnce, Warn: show.LineOnce}
 	if c.Quiet {
 		fetcher.Print = func(string, ...any) {}
 	}

@@ -20,7 +20,7 @@ type startCmd struct {
 type Executor func(ctx context.Context, args []string, t console.Terminal) int
 
 func (c *startCmd) Run(ctx context.Context, t console.Terminal, execute Executor) error {
-	if err := Prepare(ctx, c.Claim); err != nil {
+	if err := prepare(ctx, c.Claim); err != nil {
 		return exit.BadInput(err)
 	}
 	t.Err = t.Out // a container's log keeps the order of lines only within one stream
@@ -31,13 +31,13 @@ func (c *startCmd) Run(ctx context.Context, t console.Terminal, execute Executor
 }
 
 func (c *startCmd) runSlice(ctx context.Context, t console.Terminal, execute Executor) error {
-	slice, err := OwnSlice(c.Slices)
+	slice, err := ownSlice(c.Slices)
 	if err != nil {
 		return exit.BadInput(err)
 	}
-	code := execute(ctx, SliceCommand(c.Command, slice), t)
+	code := execute(ctx, sliceCommand(c.Command, slice), t)
 	if ctx.Err() == nil {
-		err = Hold(ctx, t.Out, os.DirFS(ResultsDir), MaxArchiveSize, HeldLink)
+		err = hold(ctx, t.Out, os.DirFS(resultsDir), maxArchiveSize, heldLink)
 	}
 	switch {
 	case ctx.Err() != nil: // whatever the command found, its results disappear with the pod, so another pod must repeat it
@@ -53,15 +53,15 @@ type archiveCmd struct{}
 
 func (*archiveCmd) Run(ctx context.Context, t console.Terminal) error {
 	<-ctx.Done()
-	return WriteArchive(t.Out, os.DirFS(ResultsDir), MaxArchiveSize)
+	return writeArchive(t.Out, os.DirFS(resultsDir), maxArchiveSize)
 }
 
 type sendCmd struct{}
 
 func (*sendCmd) Run(t console.Terminal) error {
-	return WriteWhole(t.Out, os.DirFS(ResultsDir))
+	return writeWhole(t.Out, os.DirFS(resultsDir))
 }
 
 type releaseCmd struct{}
 
-func (*releaseCmd) Run() error { return Release(HeldLink) }
+func (*releaseCmd) Run() error { return release(heldLink) }

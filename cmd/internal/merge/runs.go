@@ -22,12 +22,10 @@ import (
 	"nines/results"
 )
 
-// This file merges the slices of nines run: those of one scenario, or of a series.
+// mergeRuns merges and reports the slices of a run or of a series, and returns the exit status of the results.
 //
 // It trusts the manifest of a slice only for which trials the slice was given. It does not repeat the assignment, so it
 // merges any division of the trials.
-
-// mergeRuns merges and reports the slices of a run or of a series, and returns the exit status of the results.
 func mergeRuns(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	subdirs, err := subdirsOf(r.Set)
 	if err != nil {

@@ -8,12 +8,9 @@ import (
 	"nines/results/measure/faultexpr"
 )
 
-// This file describes the nodes of a fault injection by the targets that selected them, such as
-// "leader n3, rest n1 n2".
-
-// DescribeNodes names the nodes of an injection, each group after its target. Nodes that the fault lists by name
-// need no label. If the targets are unknown, it only lists the nodes. The contenders that it hit come first, as in
-// "holder c1, leader n3". It is empty if there are none of either.
+// DescribeNodes names the nodes of an injection, each group after its target, as in "leader n3, rest n1 n2". Nodes that
+// the fault lists by name need no label. If the targets are unknown, it only lists the nodes. The contenders that it
+// hit come first, as in "holder c1, leader n3". It is empty if there are none of either.
 func DescribeNodes(v *bench.Interval) string {
 	var groups []string
 	for _, p := range v.Parts {

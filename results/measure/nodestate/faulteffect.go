@@ -10,10 +10,8 @@ import (
 	"nines/results/measure/shard"
 )
 
-// This file derives from the record of an injection which nodes it left running and connected, and
+// A Remainder is what an injection did to the nodes for as long as it lasted: which it left running and connected, and
 // whether they are a quorum.
-
-// A Remainder is what an injection did to the nodes for as long as it lasted.
 type Remainder struct {
 	Groups    []Group           `json:"groups,omitempty"` // those that lost a node or were split
 	Roles     map[string]string `json:"roles,omitempty"`  // what the targets stood for, unless their names say so

@@ -12,8 +12,6 @@ import (
 	"nines/bench"
 )
 
-// This file simulates systems whose shards are Raft groups, by a script or under random faults.
-
 // Shard 0 is n1 to n3, and shard 1 begins at n4.
 const (
 	n1 = 0

@@ -5,11 +5,9 @@ import (
 	"testing"
 )
 
-// This file asserts the parts of a message that are behavior: that it is there, and the numbers,
-// positions and identifiers in it. The wording is left to package golden.
-
-// Values checks that a message contains each of the values, which are separated by spaces, in any order. A
-// part of a longer word or number does not count.
+// Values checks that a message contains each of the values, which are separated by spaces, in any order. A part of a
+// longer word or number does not count. Those numbers, positions and identifiers are behavior, whereas the wording is
+// left to the golden files.
 func Values(t testing.TB, message, values string) {
 	t.Helper()
 	for value := range strings.FieldsSeq(values) {

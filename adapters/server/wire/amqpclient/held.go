@@ -6,7 +6,6 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"nines/adapters/existing/messaging"
 	"nines/bench"
 	"nines/internal/humanize"
 )
@@ -21,7 +20,7 @@ func (s *session) Held(ctx context.Context) (string, error) {
 	if err != nil || q.Messages > 0 || q.Consumers > 0 {
 		return describeQueue(q), err
 	}
-	if _, err := s.Do(ctx, &bench.Op{Kind: bench.Write, Arg: messaging.Untracked}); err != nil {
+	if _, err := s.Do(ctx, &bench.Op{Kind: bench.Write, Arg: bench.UntrackedValue}); err != nil {
 		return "", err
 	}
 	if q, err = s.inspect(ctx); err != nil {

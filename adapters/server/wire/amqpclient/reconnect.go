@@ -3,7 +3,6 @@ package amqpclient
 import (
 	"context"
 
-	"nines/adapters/existing/messaging"
 	"nines/adapters/existing/reconnect"
 	"nines/adapters/host"
 	"nines/adapters/server/internal/stored"
@@ -48,7 +47,7 @@ func (s *spareConn) Probe(ctx context.Context) error {
 	if queue == "" {
 		return s.link.request(ctx, ping)
 	}
-	return s.link.publish(ctx, queue, stored.Value(messaging.Untracked, bench.MinValueSize))
+	return s.link.publish(ctx, queue, stored.Value(bench.UntrackedValue, bench.MinValueSize))
 }
 
 func (s *spareConn) Swap() {

@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"nines/adapters/existing/messaging"
 	"nines/adapters/server/internal/jsonlines"
 	"nines/bench"
 	"nines/internal/sleep"
@@ -65,7 +64,7 @@ func (c *Client) monitor(p *process, init []byte) {
 		switch {
 		case p.writes.length() > c.limits.suspect && !c.cleaning.Load():
 			c.stored.add(controlKey)
-			c.investigate(p, init, &p.writes, &bench.Op{Kind: bench.Write, Key: controlKey, Arg: messaging.Untracked})
+			c.investigate(p, init, &p.writes, &bench.Op{Kind: bench.Write, Key: controlKey, Arg: bench.UntrackedValue})
 		case c.messages: // a second consumer would take messages away
 			c.checkResponded(p, c.limits.always)
 		case p.reads.length() > c.limits.suspect:

@@ -39,7 +39,7 @@ func (s *brokerSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, erro
 	case bench.Receive:
 		return s.receive(ctx)
 	case bench.Read:
-		id = messaging.Untracked
+		id = bench.UntrackedValue
 	}
 	s.client.published.Store(true)
 	_, err := s.Send(ctx, "publish", s.AppendValue(append(s.queueField(), `,"value":`...), id, op.Size))

@@ -40,7 +40,7 @@ func Owner(key uint64, shards int) int { return commit.Owner(key, shards) }
 
 // A Client implements [wire.Client]. It must be attached before it is used, except for Supports.
 //
-// It has many clients, so it combines their optional functions instead of passing them on. A test of package adapters
+// It has many clients, so it combines their optional functions instead of passing them on. A test of package registry
 // lists those that do not apply to declared shards, and fails if any other is missing.
 type Client struct {
 	layout Layout
