@@ -24,6 +24,7 @@ type CPUUsage struct {
 	Elapsed   time.Duration // how long the quota was active
 	Used      time.Duration // CPU time of the node
 	Throttled time.Duration // how long the node could not run, because it had used up a quota
+	Mechanism string        // what enforced the quota on a real server, such as "cgroup v2" or "signals"
 }
 
 var throttleKinds = []kind{{
@@ -105,6 +106,9 @@ func (in *throttledNodes) describe(node string, u CPUUsage) string {
 	throttled := "and never reached it"
 	if u.Throttled > 0 {
 		throttled = "and was throttled for " + humanize.Took(u.Throttled)
+	}
+	if u.Mechanism != "" {
+		throttled += " (enforced by " + u.Mechanism + ")"
 	}
 	return fmt.Sprintf("%s got %.4f CPU of a quota of %v for %s, %s", node, got, in.quota, humanize.Took(u.Elapsed), throttled)
 }

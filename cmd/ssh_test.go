@@ -72,7 +72,7 @@ func useSSHConfig(t *testing.T, m *sshtest.Machines) {
 	}
 	clitest.Await(t, "a trial has begun", func() bool { return m.Left() != "" })
 	clitest.Await(t, "a link is rerouted", func() bool { return strings.Contains(m.Left(), "/32") })
-	clitest.Await(t, "a server is stopped", hasStoppedProcess)
+	clitest.Await(t, "a server is limited", hasLimitedProcess)
 	for _, pid := range append([]int{p.Process.Pid}, clitest.ChildProcesses(dir)...) {
 		_ = syscall.Kill(pid, syscall.SIGKILL) // it may have exited already
 	}
@@ -80,11 +80,12 @@ func useSSHConfig(t *testing.T, m *sshtest.Machines) {
 	clitest.Await(t, "nothing is left", func() bool { return m.Left() == "" })
 }
 
-// hasStoppedProcess reports whether a process of the test's sandbox is stopped by a signal.
-func hasStoppedProcess() bool {
+// hasLimitedProcess reports whether a process of the test's sandbox is stopped by a signal, or is in a cgroup of nines.
+func hasLimitedProcess() bool {
 	files, _ := filepath.Glob("/proc/[0-9]*/stat") // the pattern is valid
 	return slices.ContainsFunc(files, func(name string) bool {
 		stat, _ := os.ReadFile(name) // empty if the process is gone
-		return bytes.Contains(stat, []byte(") T "))
+		cgroups, _ := os.ReadFile(filepath.Join(filepath.Dir(name), "cgroup"))
+		return bytes.Contains(stat, []byte(") T ")) || bytes.Contains(cgroups, []byte("/nines-"))
 	})
 }

@@ -25,13 +25,15 @@ type Usage struct {
 type Servers struct {
 	CPU    time.Duration `json:"cpu_ns"` // in the measured period
 	Memory int64         `json:"memory"` // bytes, at the end of the measured period
+	// LimitedBy lists the mechanisms that enforced CPU quotas: "cgroup v1", "cgroup v2" or "signals".
+	LimitedBy []string `json:"limited_by,omitempty"`
 }
 
 // Noise is the contention for the machine's CPUs in the measured period.
 type Noise struct {
 	Cores int `json:"cores"` // the machine's cores, as reported by the kernel
 	// Stalled is the time in which some runnable thread, of any process, was waiting for a CPU: "cpu
-	// some" in Linux's pressure stall information.
+	// some" in Linux's pressure stall information. It leaves out the time in which a node waited for its CPU quota.
 	Stalled time.Duration `json:"psi_cpu_some_ns"`
 	// Steal is the CPU time that the hypervisor gave to other guests, summed over all cores.
 	Steal time.Duration `json:"steal_ns"`

@@ -139,6 +139,11 @@ type Running interface {
 type Usage struct {
 	CPU    time.Duration // cumulative, including processes that have exited
 	Memory int64         // current usage in bytes
+
+	// LimitedBy has the mechanisms that have enforced a CPU quota, as in [chaos.CPUUsage].
+	LimitedBy []string
+	// Queued is the cumulative time in which a cgroup's quota kept runnable threads from a CPU.
+	Queued time.Duration
 }
 
 // A Place is where one node runs.

@@ -155,10 +155,11 @@ func sandboxed(args []string) error {
 	if err != nil {
 		return err
 	}
-	cmd, _, err := confined(door, time.Second, args...)
+	cmd, release, err := confined(door, time.Second, args...)
 	if err != nil {
 		return err
 	}
+	defer release()
 	cmd.Stdout = os.Stdout
 	return cmd.Run()
 }
@@ -199,10 +200,11 @@ func TestUnprivilegedInUserNamespace(t *testing.T) {
 	if os.Geteuid() != 0 || !mapped(65534) {
 		testenv.Require(t, errors.New("root, to switch users"))
 	}
-	cmd, _, err := confined(Door{User: true, Alone: true}, 0, "whoami")
+	cmd, release, err := confined(Door{User: true, Alone: true}, 0, "whoami")
 	if err != nil {
 		t.Fatal(err)
 	}
+	defer release()
 	if out, err := cmd.Output(); err != nil || string(out) != "65534\n" {
 		t.Errorf("the server's user is %q, %v; want 65534", out, err)
 	}

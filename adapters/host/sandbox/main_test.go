@@ -56,10 +56,11 @@ func TestMain(m *testing.M) {
 	if door, forbidden = Find(context.Background()); forbidden != nil {
 		os.Exit(m.Run())
 	}
-	cmd, _, err := confined(door, time.Second, os.Args[1:]...)
+	cmd, release, err := confined(door, time.Second, os.Args[1:]...)
 	if err == nil {
 		cmd.Stdout = os.Stdout
 		err = cmd.Run()
+		release()
 	}
 	if exit := new(exec.ExitError); errors.As(err, &exit) {
 		os.Exit(exit.ExitCode())
@@ -74,14 +75,15 @@ func TestMain(m *testing.M) {
 // self is the path of the test binary.
 const self = "/proc/self/exe"
 
-// confined returns a command that runs the test binary in a sandbox. It exits when alive is closed.
-func confined(d Door, grace time.Duration, args ...string) (cmd *exec.Cmd, alive interface{ Close() error }, err error) {
+// confined returns a command that runs the test binary in a sandbox. It exits with this process.
+func confined(d Door, grace time.Duration, args ...string) (cmd *exec.Cmd, release func(), err error) {
 	cmd = exec.Command(self, args...)
 	cmd.Stderr = os.Stderr
-	if alive, err = cmd.StdinPipe(); err != nil {
+	if _, err = cmd.StdinPipe(); err != nil {
 		return nil, nil, err
 	}
-	return cmd, alive, d.Confine(cmd, grace)
+	release, err = d.Confine(cmd, grace)
+	return cmd, release, err
 }
 
 // needsSandbox declares that a test needs a sandbox.

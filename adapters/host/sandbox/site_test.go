@@ -144,10 +144,11 @@ func outer(args []string) error {
 	if err != nil {
 		return err
 	}
-	cmd, _, err := confined(door, 10*time.Second, append([]string{"trial"}, args...)...)
+	cmd, release, err := confined(door, 10*time.Second, append([]string{"trial"}, args...)...)
 	if err != nil {
 		return err
 	}
+	defer release()
 	cmd.Stdout = os.Stdout
 	return cmd.Run()
 }
@@ -192,7 +193,7 @@ func run(args []string) (err error) {
 	return err
 }
 
-// Whenever the parent is killed, no process, interface, mount or file is left except for the results.
+// Whenever the parent is killed, no process, interface, mount, cgroup or file is left except for the results.
 func TestKilled(t *testing.T) {
 	needsSandbox(t)
 	state := func() string {
@@ -220,16 +221,18 @@ func TestKilled(t *testing.T) {
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		if after < 0 { // wait until the trial is running, and one of its processes is stopped
+		var cgroup string
+		if after < 0 { // wait until the trial is running, and one of its processes is limited
 			if _, err := out.Read(make([]byte, 20)); err != nil {
 				t.Fatal(err)
 			}
-			waitUntilStopped(t, dir)
+			cgroup = waitUntilLimited(t, dir)
 		}
 		time.Sleep(after * time.Millisecond)
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 		waitUntilGone(t, dir)
+		eventually(t, func() string { return strings.Join(cgroupDirs(cgroup), " ") })
 		files, _ := filepath.Glob(dir + "/*")
 		if len(files) > 1 || len(files) == 1 && filepath.Base(files[0]) != "result" {
 			t.Errorf("killed after %v: left %v", after, files)
@@ -252,9 +255,11 @@ func TestOrphanIsKilled(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := door.Confine(cmd, 10*time.Millisecond); err != nil {
+	release, err := door.Confine(cmd, 10*time.Millisecond)
+	if err != nil {
 		t.Fatal(err)
 	}
+	defer release()
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -277,10 +282,11 @@ func find([]string) error {
 // If sandboxes are forbidden, the error names the sysctl.
 func TestForbidden(t *testing.T) {
 	needsSandbox(t)
-	cmd, _, err := confined(Door{User: true, Alone: true}, 0, "find")
+	cmd, release, err := confined(Door{User: true, Alone: true}, 0, "find")
 	if err != nil {
 		t.Fatal(err)
 	}
+	defer release()
 	var says strings.Builder
 	cmd.Stderr = &says
 	if err := cmd.Run(); err == nil || !strings.Contains(says.String(), "sysctl -w user.max_pid_namespaces=15000") {

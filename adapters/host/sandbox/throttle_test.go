@@ -3,10 +3,15 @@
 package sandbox
 
 import (
+	"errors"
 	"fmt"
 	"math"
+	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -72,20 +77,53 @@ func awaitCPUTime(t *testing.T, s *Site, node string, more time.Duration) {
 	})
 }
 
-// waitUntilStopped waits until a process that has word in its command line is stopped.
-func waitUntilStopped(t *testing.T, word string) {
+// waitUntilLimited waits until a process that has word in its command line is stopped, or is in a cgroup of nines. It
+// returns the path of that cgroup, if any.
+func waitUntilLimited(t *testing.T, word string) (cgroup string) {
 	t.Helper()
 	eventually(t, func() string {
 		for _, pid := range running(word) {
-			if strings.Contains(read(fmt.Sprintf("/proc/%d/stat", pid)), ") T ") {
+			cgroup = regexp.MustCompile(`(/.*)?/nines-.*`).FindString(read(fmt.Sprintf("/proc/%d/cgroup", pid)))
+			if cgroup != "" || strings.Contains(read(fmt.Sprintf("/proc/%d/stat", pid)), ") T ") {
 				return ""
 			}
 		}
-		return "no process is stopped"
+		return "no process is limited"
+	})
+	return cgroup
+}
+
+// cgroupDirs returns the directories of a cgroup of nines, given its path.
+func cgroupDirs(cgroup string) (dirs []string) {
+	for _, top := range []string{"/sys/fs/cgroup", "/sys/fs/cgroup/cpu"} {
+		for _, dir := range []string{top + cgroup, filepath.Join(top, filepath.Base(cgroup))} {
+			if _, err := os.Stat(dir); err == nil && cgroup != "" {
+				dirs = append(dirs, dir)
+			}
+		}
+	}
+	return dirs
+}
+
+// withEachMechanism runs a test with what the machine offers, and again with its cgroups hidden from the tests' sandbox.
+func withEachMechanism(t *testing.T, test func(*testing.T)) {
+	needsSandbox(t)
+	t.Run("default", test)
+	t.Run("signals", func(t *testing.T) {
+		const top = "/sys/fs/cgroup"
+		if _, err := os.Stat(top); err == nil {
+			if err := syscall.Mount("hidden", top, "tmpfs", syscall.MS_RDONLY, ""); err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { _ = syscall.Unmount(top, syscall.MNT_DETACH) })
+		}
+		test(t)
 	})
 }
 
-func TestThrottleCountsEveryProcess(t *testing.T) {
+func TestThrottleCountsEveryProcess(t *testing.T) { withEachMechanism(t, testCountsEveryProcess) }
+
+func testCountsEveryProcess(t *testing.T) {
 	const quota = 0.1
 	s := open(t, len(busyScripts))
 	heal := make(map[string]func() chaos.CPUUsage)
@@ -111,6 +149,10 @@ func TestThrottleCountsEveryProcess(t *testing.T) {
 
 func TestAccuracyQuotaIsMet(t *testing.T) {
 	testenv.Accuracy(t)
+	withEachMechanism(t, testQuotaIsMet)
+}
+
+func testQuotaIsMet(t *testing.T) {
 	for name, script := range busyScripts {
 		t.Run(name, func(t *testing.T) {
 			s := open(t, 1)
@@ -130,7 +172,9 @@ func TestAccuracyQuotaIsMet(t *testing.T) {
 	}
 }
 
-func TestThrottleLeavesAPausedNodeStopped(t *testing.T) {
+func TestThrottleLeavesAPausedNodeStopped(t *testing.T) { withEachMechanism(t, testPausedNode) }
+
+func testPausedNode(t *testing.T) {
 	s := open(t, 1)
 	_, further := startCounter(t, s)
 	heal := throttle(t, s, "n1", 0.01)
@@ -156,7 +200,60 @@ func TestThrottleLeavesAPausedNodeStopped(t *testing.T) {
 	further(before)
 }
 
-func TestLimitOutlastsOtherFaults(t *testing.T) {
+// At the lowest quota, a node would need minutes to stop or to exit if that work were limited too.
+func TestThrottledNodeCanBePausedAndCrashed(t *testing.T) {
+	withEachMechanism(t, func(t *testing.T) {
+		s := open(t, 1)
+		started := filepath.Join(s.Places()[0].Dir, "started")
+		startOn(t, s, "n1", "sh", "-c", `for i in $(seq 200); do sleep 1000 & done; echo yes >"$0"; while :; do :; done`, started)
+		eventually(t, func() string {
+			if read(started) == "" {
+				return "the processes have not started"
+			}
+			return ""
+		})
+		heal := throttle(t, s, "n1", 0.001)
+		if err := errors.Join(s.Pause("n1"), s.Resume("n1"), s.Crash("n1")); err != nil {
+			t.Error(err)
+		}
+		mechanism := heal().Mechanism
+		t.Log("the quota was enforced by", mechanism)
+		u, err := s.Usage("n1")
+		if err != nil || !slices.Equal(u.LimitedBy, []string{mechanism}) || strings.HasSuffix(t.Name(), "/signals") && mechanism != "signals" {
+			t.Errorf("the evidence names %q, and the usage is %+v (%v)", mechanism, u, err)
+		}
+	})
+}
+
+// Nothing in a sandbox can clean up if its init is killed.
+func TestCgroupIsRemovedIfTheSandboxIsKilled(t *testing.T) {
+	needsSandbox(t)
+	door, err := Find(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	cmd, release, err := confined(door, time.Second, "trial", dir)
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	cgroup := waitUntilLimited(t, dir)
+	if cgroup != "" && len(cgroupDirs(cgroup)) == 0 {
+		t.Errorf("cannot find the cgroup %s", cgroup)
+	}
+	_ = cmd.Process.Kill()
+	_ = cmd.Wait()
+	if release(); len(cgroupDirs(cgroup)) > 0 {
+		t.Errorf("%s is left", cgroup)
+	}
+}
+
+func TestLimitOutlastsOtherFaults(t *testing.T) { withEachMechanism(t, testLimitOutlasts) }
+
+func testLimitOutlasts(t *testing.T) {
 	const quota = 0.1
 	s := open(t, 1)
 	began := time.Now()

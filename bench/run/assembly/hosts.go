@@ -164,6 +164,7 @@ func usageOf(site host.Site, nodes []string) func() host.Usage {
 				last[n] = u
 			}
 			sum.CPU, sum.Memory = sum.CPU+last[n].CPU, sum.Memory+last[n].Memory
+			sum.LimitedBy, sum.Queued = append(sum.LimitedBy, last[n].LimitedBy...), sum.Queued+last[n].Queued
 		}
 		return sum
 	}

@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -100,16 +101,21 @@ func (c countingPlanner) Plan(until time.Duration) time.Duration {
 	return c.planner.Plan(until)
 }
 
-// servers starts measuring the nodes' processes. end returns their usage since then.
-func (p *Meter) servers() (end func() *results.Servers) {
+// servers starts measuring the nodes' processes. end returns their usage since then, and how long their CPU quotas have
+// kept threads of this machine waiting.
+func (p *Meter) servers() (end func() (used *results.Servers, queued time.Duration)) {
 	s := p.nodes.Load()
 	if s == nil {
-		return func() *results.Servers { return nil }
+		return func() (*results.Servers, time.Duration) { return nil, 0 }
 	}
 	began := s.used()
-	return func() *results.Servers {
+	return func() (_ *results.Servers, queued time.Duration) {
 		now := s.used()
-		return &results.Servers{CPU: now.CPU - began.CPU, Memory: now.Memory}
+		if s.local {
+			queued = max(0, now.Queued-began.Queued)
+		}
+		limitedBy := slices.Compact(slices.Sorted(slices.Values(now.LimitedBy)))
+		return &results.Servers{CPU: now.CPU - began.CPU, Memory: now.Memory, LimitedBy: limitedBy}, queued
 	}
 }
 
@@ -118,7 +124,8 @@ func (p *Meter) Usage() (end func() *results.Usage) {
 	began, waited, waits := time.Now(), p.waited.Load(), p.waits.Load()
 	collected, cores, own, servers := readGCPauses(), readCores("/proc"), p.localCPU(), p.servers()
 	return func() *results.Usage {
-		u := &results.Usage{Cores: runtime.GOMAXPROCS(0), Servers: servers()}
+		used, queued := servers()
+		u := &results.Usage{Cores: runtime.GOMAXPROCS(0), Servers: used}
 		length := time.Since(began)
 		if p.waits.Load() > waits {
 			// A wait that crosses the start or end of the period is counted entirely at the time when it
@@ -126,7 +133,10 @@ func (p *Meter) Usage() (end func() *results.Usage) {
 			u.Generator = min(max(0, length-time.Duration(p.waited.Load()-waited)), length)
 		}
 		u.Pauses, u.PauseTotal, u.PauseMax = readGCPauses().since(collected)
-		u.Machine = readCores("/proc").since(cores, p.localCPU()-own)
+		if u.Machine = readCores("/proc").since(cores, p.localCPU()-own); u.Machine != nil {
+			// The kernel reports a wait for a quota as CPU pressure, but it is no sign of a busy machine.
+			u.Machine.Stalled = max(0, u.Machine.Stalled-queued)
+		}
 		return u
 	}
 }

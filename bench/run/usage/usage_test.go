@@ -5,9 +5,11 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/metrics"
+	"slices"
 	"testing"
 	"time"
 
+	"nines/adapters/host"
 	"nines/results"
 )
 
@@ -75,6 +77,24 @@ func TestPauses(t *testing.T) {
 	n, total, longest = of(3*time.Millisecond, 3, 1, 1, 0).since(of(3*time.Millisecond, 3, 1, 1, 0))
 	if n != 0 || total != 0 || longest != 0 {
 		t.Errorf("nothing happened: %d pauses, %v in all, the longest %v", n, total, longest)
+	}
+}
+
+// A node that waits for its CPU quota raises the kernel's CPU pressure, but the machine is not busy.
+func TestQuotaIsNoCPUPressure(t *testing.T) {
+	for _, local := range []bool{true, false} {
+		var p Meter
+		var nodes host.Usage
+		p.Include(func() host.Usage { return nodes }, local)
+		end, endServers := p.Usage(), p.servers()
+		nodes = host.Usage{Queued: time.Hour, LimitedBy: []string{"signals", "cgroup v2", "signals"}}
+		u := end()
+		if _, queued := endServers(); (queued > 0) != local || local && u.Machine != nil && u.Machine.Stalled != 0 {
+			t.Errorf("local %t: queued for %v, with the noise %+v", local, queued, u.Machine)
+		}
+		if !slices.Equal(u.Servers.LimitedBy, []string{"cgroup v2", "signals"}) {
+			t.Errorf("limited by %q", u.Servers.LimitedBy)
+		}
 	}
 }
 

@@ -60,7 +60,7 @@ type Child struct {
 	secrets *redact.Secrets // masked in all output of the child
 
 	// confine puts a trial of real servers into a sandbox that nothing outlives. It may be nil.
-	confine func(cmd *exec.Cmd, grace time.Duration) error
+	confine func(cmd *exec.Cmd, grace time.Duration) (release func(), err error)
 }
 
 // Run runs the trial in a child process and waits for it. It returns an error if the trial was
@@ -101,9 +101,11 @@ func (c *Child) Run(ctx context.Context, dir, name string) error {
 		cmd.Env = environ.Trial(cmd.Environ())
 	}
 	if c.confine != nil {
-		if err := c.confine(cmd, GracePeriod); err != nil {
+		release, err := c.confine(cmd, GracePeriod)
+		if err != nil {
 			return fmt.Errorf("start trial %s: %w", name, err)
 		}
+		defer release()
 	}
 	defer context.AfterFunc(ctx, func() {
 		if c.KeepPartial && c.begun.Load() {

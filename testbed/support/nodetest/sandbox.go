@@ -37,9 +37,11 @@ func Enter(args []string, stdout, stderr io.Writer) (code int, inside bool, err 
 	if _, err := cmd.StdinPipe(); err != nil { // so that the sandbox dies with this process
 		return 0, false, err
 	}
-	if err := door.Confine(cmd, time.Second); err != nil {
+	release, err := door.Confine(cmd, time.Second)
+	if err != nil {
 		return 0, false, err
 	}
+	defer release()
 	err = cmd.Run()
 	if exit := new(exec.ExitError); errors.As(err, &exit) {
 		return exit.ExitCode(), false, nil

@@ -83,9 +83,11 @@ func supervise(args []string, stderr io.Writer) error {
 		return err
 	}
 	defer alive.Close()
-	if err := door.Confine(cmd, 0); err != nil {
+	release, err := door.Confine(cmd, 0)
+	if err != nil {
 		return err
 	}
+	defer release()
 	return cmd.Run()
 }
 

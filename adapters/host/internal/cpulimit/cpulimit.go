@@ -18,13 +18,15 @@ const Period = 100 * time.Millisecond
 const (
 	shortestPoll = 250 * time.Microsecond // for a group that has recently used up its quota
 	idlePoll     = 2 * time.Millisecond   // the shortest for any other, because polls cost CPU time too
-	longestPoll  = 10 * time.Millisecond  // for how long a new process can escape a stop
+	longestPoll  = 10 * time.Millisecond  // for how long a new process can escape the quota
 )
 
 // A Group is a changing set of processes. Its methods are not called concurrently.
 type Group interface {
 	// Used returns the CPU time that the processes have used since the previous call.
 	Used() time.Duration
+	// PIDs returns the processes that the last call of Used saw.
+	PIDs() []int
 	// Stop stops the processes that the last call of Used saw, unless it has stopped them already.
 	Stop()
 	// Continue undoes Stop.
@@ -41,9 +43,11 @@ type timer interface {
 
 // A Limiter holds a group to the lowest of its active quotas. It does nothing while there is none.
 type Limiter struct {
-	open     func() (Group, error)
-	newTimer func() (timer, error)
-	cores    int // how many of the group's threads can run at once
+	open        func() (Group, error)
+	newTimer    func() (timer, error)
+	newCgroup   func() (*cgroup, error)
+	readThreads func(pids []int) map[int]thread
+	cores       int // how many of the group's threads can run at once
 
 	mu     sync.Mutex
 	active []*limit
@@ -51,6 +55,13 @@ type Limiter struct {
 	timer  timer         // of the goroutine that polls; nil unless a quota is active
 	ended  chan struct{} // closed when that goroutine has returned
 
+	mechanism string        // what enforces the quotas; empty before the first
+	cgroup    *cgroup       // nil if signals do
+	waivers   int           // see [Limiter.Waive]
+	queued    time.Duration // see [Limiter.Usage]
+
+	// The state of the enforcement by signals.
+	wakeups   wakeups
 	quota     float64       // the lowest active one
 	credit    time.Duration // CPU time left in this period; negative after an overrun, which later periods pay back
 	periodEnd time.Time
@@ -65,9 +76,17 @@ type limit struct {
 	usage chaos.CPUUsage
 }
 
-// New returns a limiter, which calls open whenever a first quota becomes active.
-func New(cores int, open func() (Group, error)) *Limiter {
-	return &Limiter{open: open, cores: cores, newTimer: func() (timer, error) { return hrtimer.New() }}
+// bySignals is the mechanism of a limiter that has no cgroup.
+const bySignals = "signals"
+
+// New returns a limiter, which calls open whenever a first quota becomes active. prefix is that of the container's
+// [Lease], and nice is the nice value of the group's processes.
+func New(cores int, prefix string, nice int, open func() (Group, error)) *Limiter {
+	return &Limiter{
+		open: open, cores: cores, readThreads: readThreads,
+		newTimer:  func() (timer, error) { return hrtimer.New() },
+		newCgroup: func() (*cgroup, error) { return newCgroup(prefix, nice) },
+	}
 }
 
 // Add limits the group to quota CPUs until remove or [Limiter.Close] is called. remove returns what the group got in
@@ -81,18 +100,58 @@ func (l *Limiter) Add(quota float64) (remove func() chaos.CPUUsage, err error) {
 		}
 	}
 	l.update()
+	if len(l.active) == 0 && l.cgroup == nil {
+		l.useSignals()
+	}
 	added := &limit{quota: quota}
 	l.active = append(l.active, added)
 	l.enforce()
 	l.timer.Wake()
 	return func() chaos.CPUUsage {
 		l.remove(func(x *limit) bool { return x == added })
-		return added.usage
+		usage := added.usage
+		usage.Throttled = min(usage.Throttled, usage.Elapsed) // a cgroup reports whole stops
+		return usage
 	}, nil
 }
 
 // Close removes all quotas.
 func (l *Limiter) Close() { l.remove(func(*limit) bool { return true }) }
+
+// Usage returns what has enforced the quotas, or "" if there was none, and for how long a cgroup has held the group back.
+// Its threads are runnable in that time, so the kernel reports CPU pressure although the CPUs may be idle.
+func (l *Limiter) Usage() (mechanism string, queued time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.mechanism, l.queued
+}
+
+// Waive lifts the quota of a cgroup until end is called. A process needs CPU time even to obey SIGKILL or SIGSTOP.
+func (l *Limiter) Waive() (end func()) {
+	change := func(by int) {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		if l.waivers += by; l.group != nil && l.cgroup != nil {
+			l.enforce()
+		}
+	}
+	change(1)
+	return func() { change(-1) }
+}
+
+// useSignals turns to signals for good, and starts to measure their cost.
+func (l *Limiter) useSignals() {
+	l.liftCgroup()
+	l.cgroup, l.mechanism = nil, bySignals
+	l.wakeups = wakeups{read: func() map[int]thread { return l.readThreads(l.group.PIDs()) }}
+	l.wakeups.measure()
+}
+
+func (l *Limiter) liftCgroup() {
+	if l.cgroup != nil {
+		_ = l.cgroup.limit(0) // the kernel refuses that only if the cgroup is gone
+	}
+}
 
 // start opens the group, and polls it until the last quota is removed.
 func (l *Limiter) start() error {
@@ -104,6 +163,11 @@ func (l *Limiter) start() error {
 	if err != nil {
 		group.Close()
 		return err
+	}
+	if l.mechanism == "" {
+		if c, err := l.newCgroup(); err == nil {
+			l.cgroup, l.mechanism = c, c.mechanism()
+		}
 	}
 	ended := make(chan struct{})
 	l.group, l.timer, l.ended = group, t, ended
@@ -143,6 +207,9 @@ func (l *Limiter) drop(matches func(*limit) bool) (ended <-chan struct{}) {
 	if l.group == nil {
 		return nil
 	}
+	if slices.ContainsFunc(l.active, matches) {
+		l.liftCgroup() // so that the kernel counts the current stop
+	}
 	l.update()
 	l.active = slices.DeleteFunc(l.active, matches)
 	if len(l.active) > 0 {
@@ -164,21 +231,45 @@ func (l *Limiter) update() {
 	now := time.Now()
 	elapsed := now.Sub(l.updated)
 	l.updated = now
-	if len(l.active) > 0 {
+	var throttled time.Duration
+	if l.cgroup != nil {
+		throttled = l.cgroup.throttled()
+		l.queued += throttled
+	} else if len(l.active) > 0 {
+		used = l.wakeups.charge(used, l.credit, l.stopped)
 		l.credit -= used
+		if l.stopped {
+			throttled = elapsed
+		}
 	}
 	for _, x := range l.active {
 		x.usage.Used += used
 		x.usage.Elapsed += elapsed
-		if l.stopped {
-			x.usage.Throttled += elapsed
-		}
+		x.usage.Throttled += throttled
+		x.usage.Mechanism = l.mechanism
 	}
 }
 
-// enforce stops or continues the group.
+// enforce applies the lowest quota to the cgroup and moves new processes into it, or else stops or continues the group.
 func (l *Limiter) enforce() {
-	l.refill()
+	lowest := l.active[0].quota
+	for _, x := range l.active {
+		lowest = min(lowest, x.quota)
+	}
+	if l.cgroup != nil {
+		quota := lowest
+		if l.waivers > 0 {
+			quota = 0
+		}
+		if l.cgroup.limit(quota) == nil && l.cgroup.adopt(l.group.PIDs()) == nil {
+			return
+		}
+		l.useSignals()
+	}
+	l.refill(lowest)
+	if l.stopped != (l.credit <= 0) {
+		l.wakeups.signaled()
+	}
 	if l.stopped = l.credit <= 0; l.stopped {
 		l.stoppedAt = l.updated
 		l.group.Stop()
@@ -189,6 +280,9 @@ func (l *Limiter) enforce() {
 
 // nextPoll returns when the group can have used up its credit, or gets more.
 func (l *Limiter) nextPoll() time.Time {
+	if l.cgroup != nil {
+		return l.updated.Add(longestPoll)
+	}
 	wait := l.credit / time.Duration(l.cores)
 	switch {
 	case l.stopped:
@@ -202,11 +296,7 @@ func (l *Limiter) nextPoll() time.Time {
 }
 
 // refill grants the CPU time of the periods that have begun. Unused time is lost, as it is in a cgroup.
-func (l *Limiter) refill() {
-	lowest := l.active[0].quota
-	for _, x := range l.active {
-		lowest = min(lowest, x.quota)
-	}
+func (l *Limiter) refill(lowest float64) {
 	if lowest != l.quota { // a new quota applies at once
 		l.quota, l.periodEnd = lowest, l.updated
 	}

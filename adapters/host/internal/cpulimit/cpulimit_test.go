@@ -4,7 +4,10 @@ package cpulimit
 
 import (
 	"errors"
+	"maps"
 	"math"
+	"os"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -26,6 +29,29 @@ type threads struct {
 	total, reported time.Duration
 	stoppedAt       time.Time
 	longestStop     time.Duration
+
+	// Each signal wakes the sleepers and the working thread, at a cost that varies by a fifth around wakeCost.
+	sleepers         int
+	wakeCost         time.Duration
+	signals          int
+	perThread, woken time.Duration // the cost of all signals for one thread, and for all
+}
+
+func (g *threads) signal(factor float64) {
+	cost := time.Duration(float64(g.wakeCost) * factor * (0.8 + 0.1*float64(g.signals*7%5)))
+	g.signals++
+	g.perThread += cost
+	g.woken += cost * time.Duration(g.sleepers+1)
+}
+
+func (g *threads) PIDs() []int { return []int{os.Getpid()} }
+
+func (g *threads) read([]int) map[int]thread {
+	all := map[int]thread{0: {cpu: g.total + g.perThread, runs: g.signals}}
+	for i := range g.sleepers {
+		all[i+1] = thread{cpu: g.perThread, runs: g.signals}
+	}
+	return all
 }
 
 func (g *threads) advance() time.Duration {
@@ -37,20 +63,22 @@ func (g *threads) advance() time.Duration {
 }
 
 func (g *threads) Used() time.Duration {
-	used := g.advance() - g.reported
-	g.reported = g.total
+	used := g.advance() + g.woken - g.reported
+	g.reported += used
 	return used
 }
 
 func (g *threads) Stop() {
 	if g.advance(); !g.stopped {
 		g.stopped, g.stoppedAt = true, time.Now()
+		g.signal(0.9)
 	}
 }
 
 func (g *threads) Continue() {
 	if g.advance(); g.stopped {
 		g.stopped, g.longestStop = false, max(g.longestStop, time.Since(g.stoppedAt))
+		g.signal(1.1)
 	}
 }
 
@@ -59,7 +87,8 @@ func (g *threads) Close() { g.closed = true }
 // limited returns a limiter for a group that has been running for a while.
 func limited(demand float64) (*Limiter, *threads) {
 	g := &threads{demand: demand, since: time.Now().Add(-time.Hour)}
-	l := New(8, func() (Group, error) { return g, nil })
+	l := New(8, "", 0, func() (Group, error) { return g, nil })
+	l.readThreads = g.read
 	l.newTimer = func() (timer, error) { return make(virtualTimer, 1), nil }
 	return l, g
 }
@@ -116,6 +145,57 @@ func TestGroupGetsItsQuotaOrItsDemand(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// In a cgroup a sleeping thread costs nothing, so the work that a group gets done must not depend on how many it has.
+func TestSleepingThreadsAreFree(t *testing.T) {
+	for _, sleepers := range []int{5, 60, 500, 1500} {
+		for _, wakeCost := range []time.Duration{3 * time.Microsecond, 8 * time.Microsecond} {
+			for _, quota := range []float64{0.05, 0.3} {
+				synctest.Test(t, func(t *testing.T) {
+					l, g := limited(1)
+					g.sleepers, g.wakeCost = sleepers, wakeCost
+					before := g.advance()
+					remove := add(t, l, quota)
+					time.Sleep(20 * time.Second)
+					u := remove()
+					wantCPUs(t, u, quota)
+					wantCPUs(t, chaos.CPUUsage{Used: g.total - before, Elapsed: u.Elapsed}, quota)
+					if g.longestStop >= 2*Period || g.signals > 2*int(u.Elapsed/Period)+2 || u.Mechanism != bySignals {
+						t.Errorf("%d sleepers at %v: stopped for up to %v by %d %s", sleepers, wakeCost, g.longestStop, g.signals, u.Mechanism)
+					}
+				})
+			}
+		}
+	}
+}
+
+// A thread that works when it is woken is refunded a wakeup, and no more.
+func TestWorkIsNoWakeup(t *testing.T) {
+	const us = time.Microsecond
+	for name, c := range map[string]struct {
+		threads []thread
+		want    time.Duration
+	}{
+		"a busy loop alone":       {[]thread{{cpu: 5000 * us, runs: 2}}, 0},
+		"a request during a stop": {[]thread{{cpu: 10 * us, runs: 2}, {cpu: 10 * us, runs: 2}, {cpu: 90 * us, runs: 2}}, 30 * us},
+		"many brief requests":     {[]thread{{cpu: 10 * us, runs: 2}, {cpu: 200 * us, runs: 20}}, 20 * us},
+		"not yet woken":           {[]thread{{cpu: 10 * us, runs: 2}, {cpu: 5 * us, runs: 1}, {}}, 15 * us},
+	} {
+		w := wakeups{signals: 2, read: func() map[int]thread { return maps.Collect(slices.All(c.threads)) }}
+		if got := w.measure(); got != c.want {
+			t.Errorf("%s: the signals cost %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestReadThreads(t *testing.T) {
+	if _, err := os.Stat("/proc/self/schedstat"); err != nil {
+		return // such a kernel charges the signals
+	}
+	if main, ok := readThreads([]int{os.Getpid(), -1})[os.Getpid()]; !ok || main.runs == 0 {
+		t.Errorf("the main thread is %+v", main)
 	}
 }
 
@@ -181,7 +261,7 @@ func TestLowestQuotaApplies(t *testing.T) {
 
 func TestGroupThatCannotBeOpened(t *testing.T) {
 	want := errors.New("no /proc")
-	l := New(1, func() (Group, error) { return nil, want })
+	l := New(1, "", 0, func() (Group, error) { return nil, want })
 	defer l.Close()
 	if _, err := l.Add(0.1); !errors.Is(err, want) {
 		t.Errorf("got %v", err)

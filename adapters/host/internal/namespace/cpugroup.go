@@ -187,6 +187,16 @@ func (g *cpuGroup) classify(pid int) (m *member, certain bool) {
 	return m, true
 }
 
+// PIDs implements [cpulimit.Group].
+func (g *cpuGroup) PIDs() (pids []int) {
+	for _, m := range g.members {
+		if m != m.init {
+			pids = append(pids, m.pid)
+		}
+	}
+	return pids
+}
+
 // Stop implements [cpulimit.Group]. Parents stop first and continue last, so that a supervisor does not see a stopped
 // child.
 func (g *cpuGroup) Stop() {

@@ -3,7 +3,6 @@
 package namespace
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -56,9 +55,7 @@ func (n *Node) CrashProcess(name string) error {
 	for _, p := range victims {
 		_ = syscall.Kill(p.pid, syscall.SIGKILL) // the process may have exited already
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
-	defer cancel()
-	err = poll(ctx, func() (bool, error) {
+	err = n.awaitSignals(func() (bool, error) {
 		all, err := processes()
 		return !slices.ContainsFunc(victims, func(v process) bool {
 			p, exists := all[v.pid]

@@ -64,9 +64,11 @@ func (d Door) try(ctx context.Context, name string) error {
 	defer alive.Close()
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
-	if err := d.Confine(cmd, 0); err != nil {
+	release, err := d.Confine(cmd, 0)
+	if err != nil {
 		return err
 	}
+	defer release()
 	err = cmd.Run()
 	switch text := strings.TrimSpace(stderr.String()); {
 	case err != nil && ctx.Err() != nil:

@@ -59,7 +59,7 @@ func serve(args []string, stderr io.Writer) (int, error) {
 	}
 	signals := make(chan os.Signal, 16)
 	signal.Notify(signals, syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM, syscall.SIGUSR1, syscall.SIGUSR2)
-	if j.Net != "" {
+	if j.nice() != 0 {
 		if err := lowerPriority(); err != nil {
 			return Failed, err
 		}
@@ -71,6 +71,7 @@ func serve(args []string, stderr io.Writer) (int, error) {
 	}
 	abandoned := make(chan struct{})
 	if j.Node == "" {
+		syscall.CloseOnExec(3 + j.Files) // the init alone holds the lease of the cgroups
 		go func() {
 			j.waitForStdinClose()
 			close(abandoned)
@@ -126,6 +127,14 @@ type exit struct {
 // their clients and their network. In production those have their own CPUs; here their scheduling delays
 // would be counted as the servers' latency.
 const serverNice = 10
+
+// nice returns the nice value of a node's processes. Only the nodes of a sandbox have a network of their own.
+func (c NodeConfig) nice() int {
+	if c.Net == "" {
+		return 0
+	}
+	return serverNice
+}
 
 // lowerPriority lowers the CPU priority of the processes that this thread starts.
 func lowerPriority() error {

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"nines/adapters/host/internal/cpulimit"
 )
 
 // initName is the argv[0] that makes this binary run as an init.
@@ -35,6 +37,8 @@ type spec struct {
 	// standard input is closed.
 	Alone bool          `json:",omitempty"`
 	Grace time.Duration `json:",omitempty"`
+	// Cgroups is the prefix of the trial's [cpulimit.Lease].
+	Cgroups string `json:",omitempty"`
 	// For a node's container: the node's settings, the command's, and the file that receives its CPU time.
 	NodeConfig
 	Options
@@ -56,15 +60,21 @@ type Door struct {
 //
 // The standard input of cmd must be the pipe of [exec.Cmd.StdinPipe]. When the pipe is closed, as
 // happens if the calling process dies, the command has the grace period to clean up before it is killed.
-func (d Door) Confine(cmd *exec.Cmd, grace time.Duration) error {
+//
+// release waits until the container's cgroups are removed. Call it when cmd has exited or has failed to start.
+func (d Door) Confine(cmd *exec.Cmd, grace time.Duration) (release func(), err error) {
 	f, ok := cmd.Stdin.(*os.File)
 	if !ok {
-		return errors.New("confine a command: its standard input is not a pipe: nothing would stop it if this process is killed")
+		return nil, errors.New("confine a command: its standard input is not a pipe: nothing would stop it if this process is killed")
 	}
 	if info, err := f.Stat(); err != nil || info.Mode()&os.ModeNamedPipe == 0 {
-		return fmt.Errorf("confine a command: its standard input, %s, is not a pipe", f.Name())
+		return nil, fmt.Errorf("confine a command: its standard input, %s, is not a pipe", f.Name())
 	}
-	attr := prepare(cmd, spec{Alone: d.Alone, Grace: grace})
+	lease := cpulimit.NewLease(cgroupPrefix())
+	attr := prepare(cmd, spec{Alone: d.Alone, Grace: grace, Cgroups: lease.Prefix})
+	if lease.Hold != nil {
+		cmd.ExtraFiles = append(cmd.ExtraFiles, lease.Hold)
+	}
 	attr.Cloneflags |= cloneFlags | syscall.CLONE_NEWIPC
 	if d.Alone {
 		attr.Cloneflags |= syscall.CLONE_NEWNET
@@ -79,7 +89,16 @@ func (d Door) Confine(cmd *exec.Cmd, grace time.Duration) error {
 			attr.GidMappingsEnableSetgroups = true
 		}
 	}
-	return nil
+	return lease.End, nil
+}
+
+// cgroupPrefix returns the prefix of the cgroups that this process may create, or "".
+func cgroupPrefix() string {
+	if !Confined() {
+		return ""
+	}
+	j, _ := specOf(1)
+	return j.Cgroups
 }
 
 // prepare modifies cmd to start an init that runs the original command.

@@ -59,7 +59,7 @@ const (
 // NewNode creates the temporary directories of a node.
 func NewNode(name string, cfg NodeConfig) (*Node, error) {
 	n := &Node{name: name, cfg: cfg, usageDir: filepath.Join(cfg.Home, "used")}
-	n.CPU = cpulimit.New(runtime.NumCPU(), n.openCPUGroup)
+	n.CPU = cpulimit.New(runtime.NumCPU(), cgroupPrefix(), cfg.nice(), n.openCPUGroup)
 	errs := []error{os.MkdirAll(n.usageDir, 0o700), os.Chmod(cfg.Home, 0o711)}
 	for _, dir := range []string{tmpDir, shmDir} {
 		dir = filepath.Join(cfg.Home, dir)
@@ -92,7 +92,7 @@ type Options struct {
 // all its descendants; other signals reach only the command.
 func (n *Node) Confine(cmd *exec.Cmd, o Options) {
 	used := filepath.Join(n.usageDir, strconv.FormatUint(n.commands.Add(1), 10))
-	attr := prepare(cmd, spec{Node: n.name, NodeConfig: n.cfg, Used: used, Options: o, LastPID: n.lastPID(o.Server)})
+	attr := prepare(cmd, spec{Node: n.name, NodeConfig: n.cfg, Used: used, Options: o, LastPID: n.lastPID(o.Server), Cgroups: cgroupPrefix()})
 	attr.Cloneflags |= cloneFlags
 	if len(o.Hosts) > 0 {
 		attr.Cloneflags |= syscall.CLONE_NEWUTS
@@ -157,9 +157,7 @@ func (n *Node) Crash() error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
-	defer cancel()
-	return waitForExit(ctx, containers)
+	return n.awaitSignals(exited(containers))
 }
 
 // End is like Crash, but succeeds if nothing is running.
@@ -183,7 +181,7 @@ func (n *Node) Stop(ctx context.Context) error {
 		awaitHandler(c.init.pid)
 		_ = syscall.Kill(c.init.pid, syscall.SIGTERM) // the process may have exited already
 	}
-	return waitForExit(ctx, containers)
+	return poll(ctx, exited(containers))
 }
 
 // awaitHandler waits until an init that has just been started handles SIGTERM. Until then the kernel would
@@ -200,15 +198,27 @@ func awaitHandler(pid int) {
 	}
 }
 
-// waitForExit waits for the containers' init processes, which are the last to exit.
-func waitForExit(ctx context.Context, containers []container) error {
-	return poll(ctx, func() (bool, error) {
+// exited returns the condition that the containers' init processes have exited, which are the last to do so.
+func exited(containers []container) func() (bool, error) {
+	return func() (bool, error) {
 		return !slices.ContainsFunc(containers, func(c container) bool {
 			stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", c.init.pid)) // empty if the process is gone
 			p, err := parseStat(stat)
 			return err == nil && p.parent == os.Getpid() && !p.ended()
 		}), nil
-	})
+	}
+}
+
+// awaitSignals waits for SIGKILL or SIGSTOP to take effect, which the node's CPU quota must not delay. The first call of
+// done may send the signals.
+func (n *Node) awaitSignals(done func() (bool, error)) error {
+	if ok, err := done(); ok || err != nil {
+		return err
+	}
+	defer n.CPU.Waive()()
+	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
+	defer cancel()
+	return poll(ctx, done)
 }
 
 // poll calls done every millisecond until it returns true or an error.
@@ -225,10 +235,8 @@ func poll(ctx context.Context, done func() (bool, error)) error {
 
 // Pause sends SIGSTOP to all processes of the node and waits until none is running.
 func (n *Node) Pause() error {
-	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
-	defer cancel()
 	signaled := make(map[int]bool)
-	return poll(ctx, func() (stopped bool, err error) {
+	return n.awaitSignals(func() (stopped bool, err error) {
 		containers, err := n.containers()
 		if err == nil && len(containers) == 0 {
 			err = errNotRunning

@@ -30,8 +30,13 @@ func TestMain(m *testing.M) {
 	cmd := exec.Command("/proc/self/exe", os.Args[1:]...)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	_, err := cmd.StdinPipe()
+	var release func()
 	if err == nil {
-		err = errors.Join(namespace.Door{User: os.Geteuid() != 0, Alone: true}.Confine(cmd, time.Second), cmd.Run())
+		release, err = namespace.Door{User: os.Geteuid() != 0, Alone: true}.Confine(cmd, time.Second)
+	}
+	if err == nil {
+		err = cmd.Run()
+		release()
 	}
 	if exit := new(exec.ExitError); errors.As(err, &exit) && exit.ExitCode() != namespace.Failed {
 		os.Exit(exit.ExitCode())
