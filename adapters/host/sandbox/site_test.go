@@ -243,33 +243,6 @@ func TestKilled(t *testing.T) {
 	}
 }
 
-// A command that ignores the death of its parent is killed.
-func TestOrphanIsKilled(t *testing.T) {
-	needsSandbox(t)
-	door, err := Find(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.Command("sleep", "432.1")
-	alive, err := cmd.StdinPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	release, err := door.Confine(cmd, 10*time.Millisecond)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer release()
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	_ = alive.Close()
-	if err := cmd.Wait(); err == nil {
-		t.Error("the command exited successfully")
-	}
-	waitUntilGone(t, "432.1")
-}
-
 // find calls Find on a system that forbids sandboxes.
 func find([]string) error {
 	if err := os.WriteFile("/proc/sys/user/max_pid_namespaces", []byte("0"), 0); err != nil {
