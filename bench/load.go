@@ -82,6 +82,8 @@ type Config struct {
 	// OnError, if not nil, is called concurrently with the sample and the error of each operation whose
 	// Dial or Do failed.
 	OnError func(Sample, error)
+	// OnSuccess, if not nil, is called concurrently with the sample of each operation that succeeded.
+	OnSuccess func(Sample)
 	// Pacer waits for the due times of open streams; nil means Precise(Base).
 	// In virtual time it must be Sleeping(Base).
 	Pacer Pacer

@@ -75,6 +75,7 @@ type run struct {
 	sessions       *atomic.Uint64 // the last session ID issued
 	txns           TxnRecorder
 	onError        func(Sample, error)
+	onSuccess      func(Sample)
 	sweeper        sweeper
 	open           []*openStream
 	closed         []*closedStream
@@ -91,16 +92,17 @@ type run struct {
 
 func newRun(ctx context.Context, cfg *Config) *run {
 	r := &run{
-		cluster:  cfg.Cluster,
-		nodes:    cfg.Cluster.Nodes(),
-		base:     cfg.Base,
-		abandon:  cfg.Abandon,
-		sessions: cfg.Sessions,
-		txns:     cfg.Txns,
-		onError:  cfg.OnError,
-		recorder: cfg.Recorder,
-		full:     make(chan *chunk, chunksInFlight),
-		spare:    make(chan *chunk, chunksInFlight),
+		cluster:   cfg.Cluster,
+		nodes:     cfg.Cluster.Nodes(),
+		base:      cfg.Base,
+		abandon:   cfg.Abandon,
+		sessions:  cfg.Sessions,
+		txns:      cfg.Txns,
+		onError:   cfg.OnError,
+		onSuccess: cfg.OnSuccess,
+		recorder:  cfg.Recorder,
+		full:      make(chan *chunk, chunksInFlight),
+		spare:     make(chan *chunk, chunksInFlight),
 	}
 	r.ctx, r.cancel = context.WithCancelCause(ctx)
 	if r.abandon == 0 {

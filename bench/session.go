@@ -113,6 +113,9 @@ func (p *slot) complete(op *Op, due, sent time.Duration, s *Sample, reply Reply,
 		if p.observe != nil {
 			p.observe.Observe(op, reply)
 		}
+		if p.run.onSuccess != nil {
+			p.run.onSuccess(*s)
+		}
 	} else if errors.Is(err, ErrFatal) {
 		p.run.fail(err)
 	}

@@ -50,7 +50,11 @@ var corrected = map[string]string{
 	// Each round of writes was an SLO outage of two shards that served reads.
 	"a8b8f981/transactions": `percolator-1/.*by_shard\.s[23]\.(out_)?slo\.total_ms: 0,`,
 	// A fault was called unharmed although it was active during the next fault's outage.
-	"67eee934/search/broken-vote/allowed-no-progress/run": `episodes\[0\]\.outcome\.ending: out until healed, was unharmed`,
+	// The node that it stopped had its outage under the next fault.
+	"67eee934/search/broken-vote/allowed-no-progress/run": `episodes\[0\]\.outcome\.ending: out until healed, was unharmed|episodes\[[01]\]\.by_node\[3\]`,
+	// Requests of the workload succeeded within the outages.
+	"67eee934/broker":      `slo\.total_ms: 4957\.`,
+	"cb5e9d9f/fault-table": `availability: 0\.42584`,
 	// A fault that made requests late was called unharmed.
 	"e8fe484f/scorecard/paxos/faults": lateRequests,
 	// The resolution included the error bounds of the outages. The rates were divided by the rounded period.
@@ -60,7 +64,10 @@ var corrected = map[string]string{
 	"a8b8f981/parts": `^(summary\.csv\[[12]\]\.|trials/\S+\.[23]/summary\.json\.(by_kind\[\d\]\.)?)(` + ofRequests + `)`,
 	// The CSV file had a bound on pauses that are no outages, which the tables and the thresholds did not have.
 	// Faults that set no replica back had a catch-up, which lowered the mean.
-	"3258aaef/protocols": `gap_max_upper_ms: 0,|catch_up_upper_ms: 100,|redundancy\.after_healing_ms: <nil>, was 0$`,
+	// Requests of the workload succeeded within both outages of EPaxos.
+	"3258aaef/protocols": `^summary\.csv\[1\]\.\w*(availability|downtime|gap|slo_outage)|` +
+		`epaxos-1/summary\.json\.(episodes\[1\]\.|by_kind\S*\.)?(by_kind|gaps|slo|out|inject|failover\.first_write)|` +
+		`gap_max_upper_ms: 0,|catch_up_upper_ms: 100,|redundancy\.after_healing_ms: <nil>, was 0$`,
 	// Only the lost writes of the probes were counted.
 	"f96929b/servers-data-loss": `lost_writes: 247, was 177|writes\.(lost: 247, was 177|acknowledged: 308, was 238)|` + sameLeader,
 	"ccfdddda/system-file":      sameLeader,

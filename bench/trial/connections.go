@@ -15,6 +15,8 @@ import (
 type ProbeObserver interface {
 	// Dialer opens the sessions that probe a node.
 	Dialer(node int) bench.Dialer
+	// Served is called concurrently with each request that succeeds, if there is a workload beside the probes.
+	Served(bench.Sample)
 	// End is called after the last probe. It may add its findings to the trial's facts.
 	End(f *results.Facts)
 }

@@ -18,6 +18,9 @@ func (t *trial) load() (bench.Config, error) {
 		if err := t.mainLoad(&cfg); err != nil {
 			return bench.Config{}, err
 		}
+		if t.observer != nil {
+			cfg.OnSuccess = t.observer.Served
+		}
 	}
 	nodes, period := shard.Schedule(f).Senders()
 	if f.Probe == 0 {

@@ -8,8 +8,8 @@ It keeps those above the floor, subtracts the usual spacing of the probes from e
 and counts overlaps once.
 
 For a sharded system, keep only the rows of one shard. The script ignores elections, lost writes, isolated shards,
-unobserved time, routes and transactions. For a short baseline, nines uses a lower estimate of the ordinary pause: see
-results/measure/outage/ordinary.go.
+unobserved time, routes, transactions, failures by chance, and the workload's successes within an outage of the probes.
+For a short baseline, nines uses a lower estimate of the ordinary pause: see results/measure/outage/ordinary.go.
 """
 import csv
 import statistics

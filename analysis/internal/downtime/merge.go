@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"sort"
-	"time"
 
 	"nines/analysis/internal/number"
 	"nines/results/measure/outage"
@@ -61,14 +60,14 @@ func (s *outages) addWorkloadOutage(o *workloadOutage) {
 	exceedsOwn := slices.ContainsFunc(partsOutside(o.Outage, own), func(r remainder) bool { return r.certain.Length() > o.floor })
 	if exceedsOwn {
 		for _, g := range o.seenParts() {
-			s.add(g, o.slack)
+			s.add(g, o)
 		}
 	}
 	for _, g := range o.unseen {
 		if !exceedsOwn { // these probes agree, although it is a full outage only to the workload
 			g.WorkloadOnly = 0
 		}
-		s.add(g, o.slack)
+		s.add(g, o)
 	}
 }
 
@@ -90,10 +89,19 @@ func (o *workloadOutage) seenParts() (parts []Outage) {
 	return parts
 }
 
-// add adds an outage to the list of gaps, joined with those that it touches. It leaves the totals to the caller.
-func (s *outages) add(g Outage, slack time.Duration) {
+// add adds a part of an outage of the workload to the list of gaps, joined with those that it touches. It leaves the
+// totals to the caller.
+func (s *outages) add(g Outage, of *workloadOutage) {
 	const rounding = 1e-3 // ms
-	touching := s.gaps.overlapping(g.Start-rounding, g.end()+rounding)
+	// A success lies at each end of the whole, so a gap that only touches it there stays apart.
+	from, to := g.Start-rounding, g.end()+rounding
+	if from <= number.Millis(of.From) {
+		from = g.Start + rounding
+	}
+	if to >= number.Millis(of.To) {
+		to = g.end() - rounding
+	}
+	touching := s.gaps.overlapping(from, to)
 	if len(touching) == 1 && touching[0].Start <= g.Start+rounding && g.end() <= touching[0].end()+rounding {
 		return
 	}
@@ -103,9 +111,9 @@ func (s *outages) add(g Outage, slack time.Duration) {
 		unprobed -= x.Length - x.WorkloadOnly
 	}
 	joined.WorkloadOnly = min(joined.WorkloadOnly, max(0, unprobed))
-	at := sort.Search(len(s.gaps.List), func(i int) bool { return s.gaps.List[i].end() > g.Start-rounding })
+	at := sort.Search(len(s.gaps.List), func(i int) bool { return s.gaps.List[i].end() > from })
 	s.gaps.List = slices.Replace(s.gaps.List, at, at+len(touching), joined)
-	s.gapSlack = max(s.gapSlack, slack)
+	s.gapSlack = max(s.gapSlack, of.slack)
 }
 
 // spanning returns the outage from the first start of some outages to their last end. Only those two have an error.

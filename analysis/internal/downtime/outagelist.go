@@ -57,8 +57,6 @@ type Outage struct {
 
 	// WorkloadOnly is the part of Length in which the workload was not served, although the probes saw no outage.
 	WorkloadOnly number.MS `json:"workload_only_ms,omitempty"`
-	// ProbesOnly means that most requests of the workload succeeded in it.
-	ProbesOnly bool `json:"probes_only,omitempty"`
 }
 
 func (g Outage) end() number.MS { return g.Start + g.Length }
@@ -159,6 +157,14 @@ func ErrorIn(o *Outages, from, to number.MS) (shorter, longer number.MS) {
 		}
 	}
 	return shorter, longer
+}
+
+// ElapsedAt returns for how long the outage that is in progress at a time has lasted, or 0.
+func ElapsedAt(o *Outages, at number.MS) number.MS {
+	if in := o.overlapping(at, at); len(in) > 0 {
+		return at - in[0].Start
+	}
+	return 0
 }
 
 // UnprobedIn returns for how much of the counted outages of a period it is unknown how a punctual request would have ended.

@@ -29,14 +29,10 @@ func (t *trial) outages(st *probeStream, whole []outage.Gap) outages {
 	out := t.replay(st, t.rule(st.Cadence), blind, whole)
 	st.addPauses(&out.gaps, pauses, t.End)
 	t.doubtRecovery(&out.gaps, st.Period)
-	var slo []outage.Gap
-	for _, o := range st.periodsWithoutGoodProbe(t.End) {
-		for _, part := range blind.Remove(o, st.Period) {
-			slo = append(slo, outage.Gap{Outage: part, Lower: max(0, part.Length()-st.Period), Upper: part.Length() + st.Period})
-		}
-	}
+	slo := st.sloGaps(blind, t.End)
 	out.slo = st.summarize(slo, st.Period)
 	out.slo.Uncounted = Unobserved(&out.gaps)
+	t.addOrdinaryPauses(&out.slo, st, slo, 0)
 	out.sloSlack = t.Facts.Deadline + st.Period - st.Step
 	out.latency = min(t.Facts.Deadline, t.usualLatency(st.probes.DueIn(-bench.Never, time.Minute)))
 	return out
@@ -66,13 +62,18 @@ func (t *trial) usualLatency(all record.Ops) time.Duration {
 // replay passes a stream through a meter, up to the end of the measured period.
 func (t *trial) replay(st *probeStream, rule outage.Rule, blind *outage.BlindSpots, whole []outage.Gap) outages {
 	meter := outage.NewMeter(rule, blind)
+	meter.Others = st.othersBetween
 	found := outage.Including(meter.Replay(st.inSendOrder(t.End), t.End), whole)
 	for _, a := range t.Facts.Away {
 		if a.Slept > 0 { // the trial's clock stopped, so there is no gap
 			found = append(found, outage.Gap{From: a.From, To: a.To, Upper: a.To - a.From + a.Slept, Verdict: outage.Unobserved})
 		}
 	}
-	out := outages{stream: st, found: found, gaps: st.summarize(found, rule.Shortest()), gapSlack: rule.Shortest() + rule.Step}
+	out := outages{stream: st, found: found, gaps: st.summarize(found, rule.Shortest())}
+	// The last success can precede the cause of an outage by an ordinary pause, which is at least a period, and the
+	// scheduler can add to that. A gap that starts any earlier has another cause, such as an earlier fault.
+	ordinary := (meter.Floor() + rule.Step) / outage.Factor
+	out.gapSlack = min(rule.Shortest()+rule.Step, ordinary+outage.ShortSilence)
 	t.addOrdinaryPauses(&out.gaps, st, found, meter.Floor())
 	if excused := number.Millis(meter.LongestExcused()); excused > out.gaps.Threshold { // Threshold alone is no bound then
 		out.gaps.NoiseFloor = max(out.gaps.NoiseFloor, excused)

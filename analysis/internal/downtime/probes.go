@@ -27,11 +27,16 @@ type probeStream struct {
 	alternates bool
 	// A discounted probe is no success whatever its outcome: the write was later lost, or its shard was isolated.
 	discounted func(*bench.Sample) bool
+	sharded    bool
+	others     successes
 }
 
 func (t *trial) newStream(c outage.Cadence, probes record.Ops, discounted func(*bench.Sample) bool) *probeStream {
 	existing := t.Kind().OnExistingCluster() || t.Facts.Unfinished != nil
-	return &probeStream{Cadence: c, probes: probes, deadline: t.Facts.Deadline, leastLag: t.LeastLag, existing: existing, discounted: discounted}
+	return &probeStream{
+		Cadence: c, probes: probes, deadline: t.Facts.Deadline, leastLag: t.LeastLag, existing: existing, discounted: discounted,
+		sharded: t.Facts.Guarantees.Partitioned,
+	}
 }
 
 // A probeResult is the result of one probe.
@@ -39,6 +44,7 @@ type probeResult struct {
 	due, lag, done time.Duration // lag is how late it was sent
 	outcome        outage.Outcome
 	good           bool
+	series         outage.Series
 }
 
 // outages are the outages of one stream.
@@ -81,13 +87,15 @@ func (t *trial) probes() Probes {
 	shards := max(1, schedule.Shards)
 	nodes := t.nodeOutages(schedule)
 	isolated := t.isolatedShards(nodes)
+	all, allReads, allWrites := t.successesByKind()
 	cluster := t.measure(streamSet{
 		cadence: schedule.Cluster(), groups: 1, shards: shards, isolated: isolated, alternates: t.probesAlternate(),
-		groupOf: func(*bench.Sample) int { return 0 },
+		groupOf: func(*bench.Sample) int { return 0 }, others: []successes{all},
 	})
 	const reads, writes = 0, 1
 	byKind := t.measure(streamSet{
 		cadence: schedule.Kind(), groups: 2, shards: shards, whole: cluster[0], isolated: isolated,
+		others: []successes{reads: allReads, writes: allWrites},
 		groupOf: func(s *bench.Sample) int {
 			if record.ChangesNothing(s) {
 				return reads
@@ -123,7 +131,8 @@ type streamSet struct {
 	groupOf        func(*bench.Sample) int
 	whole          []outages // by shard, the full outages, if they are also outages of each group
 	isolated       isolations
-	alternates     bool // see [probeStream]
+	alternates     bool        // see [probeStream]
+	others         []successes // by group, or nil
 }
 
 // measure returns the outages by group and shard. It includes the probes of the warm-up, because
@@ -139,6 +148,9 @@ func (t *trial) measure(set streamSet) [][]outages {
 			}
 			st := t.newStream(set.cadence, probes, func(s *bench.Sample) bool { return t.lost(s) || set.isolated.cover(owner, s) })
 			st.alternates = set.alternates
+			if set.others != nil {
+				st.others = set.others[group]
+			}
 			var whole []outage.Gap
 			if set.whole != nil {
 				whole = set.whole[owner].found
@@ -159,6 +171,11 @@ func (st *probeStream) dueIn(from, to time.Duration) iter.Seq[probeResult] {
 func (st *probeStream) resultOf(s *bench.Sample) probeResult {
 	discounted := st.discounted(s)
 	p := probeResult{due: s.Due, lag: s.Sent - s.Due, done: s.Done, outcome: unfinished.ProbeOutcome(s), good: s.Good(st.deadline) && !discounted}
+	owner := 0
+	if st.sharded {
+		owner = shard.OfProbe(s.Key)
+	}
+	p.series = outage.SeriesOf(int(s.Node), owner, bench.KindWrites(s.Kind))
 	switch {
 	case p.outcome == outage.Unsent:
 		p.lag, p.done = 0, s.Due
@@ -224,7 +241,7 @@ func (st *probeStream) inSendOrder(end time.Duration) iter.Seq[outage.Probe] {
 			if p.done > end && p.done != bench.Never {
 				p.outcome = outage.InFlight
 			}
-			batch = append(batch, outage.Probe{Sent: p.due + p.lag, Done: p.done, Outcome: p.outcome})
+			batch = append(batch, outage.Probe{Sent: p.due + p.lag, Done: p.done, Outcome: p.outcome, Series: p.series})
 		}
 		flush(bench.Never)
 	}

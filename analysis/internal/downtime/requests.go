@@ -19,6 +19,7 @@ type request struct {
 	severalKeys bool
 	aborted     bool
 	excused     bool // its node or contention explains whatever became of it
+	probeFailed bool // it was not served, and a probe of its node failed just before or after it
 }
 
 func (r *request) latency() time.Duration { return r.Done - r.Sent }
@@ -90,6 +91,7 @@ func (t *trial) workloadStream(usual time.Duration) *requestStream {
 			}
 			r.excused = true
 		}
+		r.probeFailed = r.unserved(st.maxLatency) && int(s.Node) < nodes.nodes && nodes.delay(int(s.Node), r.write, r.Sent) == bench.Never
 		st.requests = append(st.requests, r)
 	}
 	bySendTime := func(a, b request) int { return cmp.Compare(a.Sent, b.Sent) }
@@ -208,11 +210,4 @@ func (st *requestStream) trimmed(o outage.Outage, spacing time.Duration) outage.
 // succeedsAfter reports whether a request that was sent after one time had succeeded by another.
 func (st *requestStream) succeedsAfter(sent, by time.Duration) bool {
 	return slices.ContainsFunc(st.requests[st.sentBefore(sent):], func(r request) bool { return r.Outcome == outage.Succeeded && r.Done <= by })
-}
-
-// mostlySucceededIn reports whether most of the requests that were sent in a period also succeeded in it.
-func (st *requestStream) mostlySucceededIn(o outage.Outage) bool {
-	sent := st.requests[st.sentBefore(o.From):st.sentBefore(o.To)]
-	succeeded := count(sent, func(r request) bool { return r.committed() && r.Done < o.To })
-	return len(sent) >= minResponses && 2*succeeded > len(sent)
 }

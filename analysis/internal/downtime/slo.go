@@ -10,6 +10,50 @@ import (
 	"nines/results/measure/outage"
 )
 
+// sloGaps returns the periods without a good probe. As with any outage, a good request of the workload divides them,
+// and failures by chance make none.
+func (st *probeStream) sloGaps(blind *outage.BlindSpots, end time.Duration) (gaps []outage.Gap) {
+	periods := st.periodsWithoutGoodProbe(end)
+	if len(periods) == 0 {
+		return nil
+	}
+	var history outage.History
+	for p := range st.inSendOrder(end) {
+		history.Add(p)
+	}
+	for _, period := range periods {
+		for _, o := range st.betweenGoodRequests(period) {
+			for _, part := range blind.Remove(o, st.Period) {
+				g := outage.Gap{Outage: part, Lower: max(0, part.Length()-st.Period), Upper: part.Length() + st.Period}
+				if history.ByChance(part) {
+					g.Verdict = outage.Ordinary
+					g.Upper = part.Length()
+				}
+				gaps = append(gaps, g)
+			}
+		}
+	}
+	return gaps
+}
+
+// betweenGoodRequests divides a period at the due times of the workload's good requests, and drops the parts in which
+// not every node was probed.
+func (st *probeStream) betweenGoodRequests(rest outage.Outage) (parts []outage.Outage) {
+	whole := rest
+	for s := range st.othersIn(whole.From, whole.To) {
+		if s.Good(st.deadline) {
+			if s.Due-rest.From >= st.Period {
+				parts = append(parts, outage.Outage{From: rest.From, To: s.Due})
+			}
+			rest.From = s.Due
+		}
+	}
+	if rest == whole || rest.Length() >= st.Period {
+		parts = append(parts, rest)
+	}
+	return parts
+}
+
 // periodsWithoutGoodProbe returns the maximal periods, by due time, from the first probe that was not good to the next
 // that was. They last at least one period (less the rounding of due times), because in a shorter time not every node
 // was probed.

@@ -58,6 +58,9 @@ func (t *trial) observe(all []record.Request, member func(*record.Request) bool,
 		for i := range all {
 			r := &all[i]
 			p := outage.Probe{Sent: r.Sent, Done: r.Sent + r.Latency(), Outcome: outage.Succeeded}
+			if t.Facts.Elsewhere.Log == nil { // the groups of a log are labels, of which there can be thousands
+				p.Series = outage.SeriesOf(int(r.Group), 0, r.Write)
+			}
 			if r.Failed || r.Latency() > deadline {
 				p.Outcome = outage.Failed
 			}

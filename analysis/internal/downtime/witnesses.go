@@ -45,8 +45,7 @@ const chanceOfFalseOutage = 1e-9
 // excludesChance reports whether a period has more witnesses than the failures around it explain. It counts requests
 // and not time, so it holds for any arrivals. That takes 7 witnesses in a healthy service, 30 if every other request
 // fails anyway, and about 450 if nearly all do.
-func (st *requestStream) excludesChance(o outage.Outage) bool {
-	witnesses := st.witnesses(o)
+func (st *requestStream) excludesChance(o outage.Outage, witnesses []request) bool {
 	waiting := func(r request) bool { return r.latency() > st.maxLatency }
 	// A closed loop sends nothing while it waits, so two waiting sessions are enough. One says nothing about the service.
 	if st.closed && count(witnesses, waiting) > 1 {

@@ -6,6 +6,7 @@ import (
 
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
+	"nines/bench"
 	"nines/results/measure/outage"
 )
 
@@ -21,8 +22,7 @@ func (t *trial) addWorkload(p *Probes) {
 		return
 	}
 	usual := t.usualLatency(t.Workload)
-	// An outage of the workload needs a request that was not served, and only an outage of the probes can be marked.
-	if !hasOutage(p.reads) && !hasOutage(p.writes) && t.servedAll(maxLatencyFor(usual)) {
+	if t.servedAll(maxLatencyFor(usual)) { // an outage of the workload needs a request that was not served
 		return
 	}
 	all := t.workloadStream(usual)
@@ -38,7 +38,6 @@ func (t *trial) addWorkload(p *Probes) {
 		shards   []outages
 	}{{reads, p.reads}, {writes, p.writes}} {
 		own := t.outagesOf(kind.requests, p, kind.shards)
-		t.markProbesOnly(kind.requests, kind.shards)
 		addToShards(kind.shards, slices.Concat(own, full))
 		// An application without a working holder is down. Others can still read, so this full outage is no read outage.
 		if t.Kind().ElectsHolder() {
@@ -46,10 +45,6 @@ func (t *trial) addWorkload(p *Probes) {
 		}
 	}
 	addToShards(p.cluster, full)
-}
-
-func hasOutage(shards []outages) bool {
-	return slices.ContainsFunc(shards, func(s outages) bool { return len(s.gaps.List) > 0 })
 }
 
 // A workloadOutage is a period in which no request of a stream succeeded.
@@ -159,7 +154,28 @@ func (t *trial) probesWaitedIn(o outage.Outage, write bool) bool {
 // isOutage reports whether a period without a success is long enough without the stalls of nines, and had enough requests.
 func (t *trial) isOutage(st *requestStream, o outage.Outage, floor time.Duration) bool {
 	stalled := max(outage.Overlap(t.blind.Stalls, o), t.sendLagIn(o))
-	return o.Length()-stalled > floor && !t.blind.Hides(o) && st.excludesChance(o)
+	if o.Length()-stalled <= floor || t.blind.Hides(o) {
+		return false
+	}
+	// If probes succeeded in it, it is an outage only of requests that fared worse than the probes. Where both fail
+	// alike, the service fails in part.
+	witnesses := st.witnesses(o)
+	if t.probeSucceededIn(o, witnesses) {
+		witnesses = slices.DeleteFunc(witnesses, func(r request) bool { return r.probeFailed })
+	}
+	return st.excludesChance(o, witnesses)
+}
+
+// probeSucceededIn reports whether a probe of the same kind as one of some requests was sent and succeeded in a period.
+func (t *trial) probeSucceededIn(o outage.Outage, requests []request) bool {
+	writes := count(requests, func(r request) bool { return r.write })
+	for s := range t.Probes.DueIn(o.From, o.To).All {
+		ofKind := record.ChangesNothing(s) && writes < len(requests) || !record.ChangesNothing(s) && writes > 0
+		if ofKind && s.Outcome == bench.OK && s.Done < o.To && !t.lost(s) {
+			return true
+		}
+	}
+	return false
 }
 
 // sendLagIn returns the longest time by which nines was late with a probe or a request that was due in a period.
@@ -207,20 +223,4 @@ func (t *trial) routeOutagesIn(o outage.Outage, p *Probes, probed []outages) (al
 		}
 	}
 	return all
-}
-
-// markProbesOnly marks the outages of the probes in which most requests of the workload succeeded. That is expected
-// while one of several shards is down, and while a leader acknowledges writes that it will lose.
-func (t *trial) markProbesOnly(st *requestStream, shards []outages) {
-	if len(shards) > 1 {
-		return
-	}
-	for i := range shards[0].gaps.List {
-		g := &shards[0].gaps.List[i]
-		lostWrites := false
-		for s := range t.Probes.DueIn(g.period().From, g.period().To).All {
-			lostWrites = lostWrites || t.lost(s)
-		}
-		g.ProbesOnly = !lostWrites && st.mostlySucceededIn(g.period())
-	}
 }

@@ -369,15 +369,6 @@ func TestReadOnlyTransactionsHideNoWriteOutage(t *testing.T) {
 	}
 }
 
-func TestOutageThatOnlyTheProbesSee(t *testing.T) {
-	h := newHistory(1, "crash(n1)")
-	h.changeProbes(recordtest.Sec(10, 12), reject)
-	h.send(msec, steadily(100), func(*bench.Sample) {})
-	if got := h.writes().Gaps; got.Count != 1 || !got.List[0].ProbesOnly {
-		t.Errorf("%+v", got.List)
-	}
-}
-
 // Two faults each stop another shard. Transactions that need both lose the sum, but requests for one key do not.
 func TestWorkloadOutagesOfShards(t *testing.T) {
 	down := []record.Period{recordtest.Sec(1, 1.5), recordtest.Sec(2, 2.5), {}}

@@ -22,7 +22,7 @@ func (e *Episode) ConditionAtHealing() (worst Condition) {
 	healed := min(e.HealFrom, e.Until)
 	deadline := number.Millis(e.Trial.Facts.Deadline)
 	lasts := func(o *analysis.Outages) bool {
-		return healed-e.Start > o.Threshold && !downtime.RecoveredBy(o, e.Start, healed, o.Resolution+deadline)
+		return healed-e.Start > o.Resolution && !downtime.RecoveredBy(o, e.Start, healed, o.Resolution+deadline)
 	}
 	for _, shard := range Streams(e.Trial) {
 		slo, gaps := writeSLOOutages(shard), OutagesOfKind(shard, bench.Write)

@@ -163,7 +163,13 @@ func (st Stream) measuredIn(e *Episode, x Sample, until analysis.MS) Sample {
 	default:
 		x.Resolution = e.probePeriod()
 	}
-	return x.AsTotalOf(st.In(e.worstShard()), float64(e.Start), float64(until))
+	all := st.In(e.worstShard())
+	x = x.AsTotalOf(all, float64(e.Start), float64(until))
+	// An outage that starts just before the next fault counts for that one, but this one may have caused it.
+	if until == e.Until && !x.Censored {
+		x.Upper += float64(downtime.ElapsedAt(all, until))
+	}
+	return x
 }
 
 // probePeriod is the resolution of the trial's outages, or 0 without probes.

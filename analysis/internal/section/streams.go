@@ -10,46 +10,32 @@ import (
 	"nines/internal/humanize"
 )
 
-// A disagreement is the downtime of some systems that only the probes saw, or only the workload.
-type disagreement struct {
-	of      func(analysis.Outage) analysis.MS
-	amounts []string // one for each system that has some
-}
-
-// streamNotes says which stream saw the downtime on which the probes and the workload disagree.
-func streamNotes(run *view.Run) (notes []Message) {
-	workload := disagreement{of: func(o analysis.Outage) analysis.MS { return o.WorkloadOnly }}
-	probes := disagreement{of: func(o analysis.Outage) analysis.MS {
-		if o.ProbesOnly {
-			return o.Length - o.WorkloadOnly
-		}
-		return 0
-	}}
+// streamNotes says how much downtime only the workload saw.
+func streamNotes(run *view.Run) []Message {
+	var amounts []string
 	for _, s := range byBase(run) {
-		workload.add(s)
-		probes.add(s)
+		if amount := workloadOnly(s); amount != "" {
+			amounts = append(amounts, amount)
+		}
 	}
-	if workload.amounts != nil && hasHolders(run) {
-		notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: "The servers accepted other writes during " + workload.list() + "."})
-	} else if workload.amounts != nil {
-		notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: "Only the workload saw " + workload.list() +
-			". No such request succeeded then, but the probes, which have keys of their own, showed no outage."})
+	if amounts == nil {
+		return nil
 	}
-	if probes.amounts != nil {
-		notes = append(notes, Message{Severity: view.Info, Label: "Note", Text: "Only the probes saw " + probes.list() +
-			". Most of the workload's requests of that kind succeeded then."})
+	text := "Only the workload saw " + humanize.All(amounts) +
+		". No such request succeeded then, but the probes, which have keys of their own, showed no outage."
+	if hasHolders(run) {
+		text = "The servers accepted other writes during " + humanize.All(amounts) + "."
 	}
-	return notes
+	return []Message{{Severity: view.Info, Label: "Note", Text: text}}
 }
 
-// add adds a system's total over its trials, for writes or else for reads.
-func (d *disagreement) add(s *view.System) {
+// workloadOnly describes a system's total over its trials, for writes or else for reads. It is empty if there is none.
+func workloadOnly(s *view.System) string {
 	for _, kind := range []bench.Kind{bench.Write, bench.Read} {
 		var part, total analysis.MS
 		for _, t := range s.Trials {
-			outages := metric.OutagesOfKind(t, kind)
-			for _, o := range outages.List {
-				part += d.of(o)
+			for _, o := range metric.OutagesOfKind(t, kind).List {
+				part += o.WorkloadOnly
 				total += o.Length
 			}
 		}
@@ -60,9 +46,7 @@ func (d *disagreement) add(s *view.System) {
 		if millis(part) == millis(total) {
 			amount = "the " + millis(total)
 		}
-		d.amounts = append(d.amounts, fmt.Sprintf("%s of %s downtime of %s", amount, kind, s.Name))
-		return
+		return fmt.Sprintf("%s of %s downtime of %s", amount, kind, s.Name)
 	}
+	return ""
 }
-
-func (d *disagreement) list() string { return humanize.All(d.amounts) }

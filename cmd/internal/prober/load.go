@@ -12,6 +12,9 @@ import (
 // load returns the engine's configuration: one stream of probes per sender, evenly staggered.
 func (p *Prober) load() bench.Config {
 	cfg := bench.Config{Cluster: p.monitor, Base: p.Base, Abandon: p.Timeout, Recorder: p.pending, Pacer: bench.Sleeping(p.Base), Sessions: p.Sessions}
+	if len(p.Load) > 0 {
+		cfg.OnSuccess = p.tracker.served
+	}
 	for _, s := range p.Load {
 		s.Source = &source{p.tracker, s.Source}
 		cfg.Open = append(cfg.Open, s)

@@ -33,6 +33,9 @@ func (o *Observer) Dialer(node int) bench.Dialer {
 	return &dialer{prober: o.prober, cluster: o.prober.Cluster, node: node, sending: o.prober.tracker.noteUnscheduledLag}
 }
 
+// Served passes on a successful request of the workload.
+func (o *Observer) Served(s bench.Sample) { o.prober.tracker.served(s) }
+
 // End reports what is still pending, and adds to f the degraded periods, the errors and the
 // periods that were not observed.
 func (o *Observer) End(f *results.Facts) {

@@ -68,7 +68,7 @@ func (o *Outage) describe() string {
 	case outage.Unobserved:
 		return fmt.Sprintf("%s could not be observed for %s, because nines was late, offline, reconnecting or out of connections", o.What, length)
 	case outage.Ordinary, outage.Idle, outage.Short:
-		return fmt.Sprintf("%s responded after %s; that is not counted as an outage, because it is under three times the ordinary pause", o.What, length)
+		return fmt.Sprintf("%s responded after %s; that is not counted as an outage, because it is under three times the ordinary pause, or chance explains it", o.What, length)
 	}
 	var b strings.Builder
 	was, is := "was", "is"

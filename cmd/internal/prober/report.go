@@ -35,6 +35,7 @@ func (t *tracker) take(final bool) (r report) {
 				r.ended = append(r.ended, o)
 			}
 		}
+		s.forgetOthers()
 		unjudged, ok := s.Unjudged()
 		s.described = slices.DeleteFunc(s.described, func(d description) bool { return !ok || d.end <= unjudged.From })
 		if ok {

@@ -53,10 +53,11 @@ type tracker struct {
 // A stream is the probes of the cluster, of one shard, of one kind of operation in a shard, or of one node.
 type stream struct {
 	*outage.Meter
-	what, node string      // the values of What and Node in this stream's [Outage]
-	shard      *shardState // nil if its probes are not those of one shard
-	whole      *stream     // for one kind of operation or one node: the stream whose outages explain its own
-	last       probe       // the success that was sent last
+	what, node string         // the values of What and Node in this stream's [Outage]
+	shard      *shardState    // nil if its probes are not those of one shard
+	whole      *stream        // for one kind of operation or one node: the stream whose outages explain its own
+	last       probe          // the success that was sent last
+	others     []outage.Probe // the workload's recent successes of its kind
 	sinceLast  description
 	described  []description   // of the gaps that the meter has not returned yet
 	outages    []outage.Outage // the recent outages
@@ -100,6 +101,7 @@ func newTracker(c *Config) *tracker {
 	t.degradation.peers = unfinished.NewPeers(c.Timeout)
 	newStream := func(cadence outage.Cadence, what string, of *shardState, whole *stream) *stream {
 		s := &stream{Meter: outage.NewMeter(outage.RuleOfWatch(cadence, c.MinOutage), &t.blind), what: what, shard: of, whole: whole}
+		s.Others = s.othersBetween
 		s.last.Sent = -c.Latency
 		return s
 	}
@@ -175,8 +177,9 @@ func (t *tracker) sent(node int, op *bench.Op) *probe {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	p := &probe{Sent: t.now(), Done: bench.Never, node: node, shard: t.shardOfKey(op.Key), kind: op.Kind}
+	p.Series = outage.SeriesOf(node, slices.Index(t.shards, p.shard), bench.KindWrites(op.Kind))
 	for i, s := range t.streamsOf(p) {
-		p.ids[i] = s.Sent(p.Sent)
+		p.ids[i] = s.Sent(p.Sent, p.Series)
 	}
 	if p.Sent >= 0 {
 		t.degradation.queue = append(t.degradation.queue, p)

@@ -15,7 +15,7 @@ func downtimeOfBatches(from time.Duration, fault Outage, usual, faulty time.Dura
 		if fault.From <= at && at < fault.To {
 			interval = faulty
 		}
-		probes = append(probes, Probe{at, at + interval - (at+length)%interval, Succeeded})
+		probes = append(probes, Probe{Sent: at, Done: at + interval - (at+length)%interval, Outcome: Succeeded})
 	}
 	rule := RuleOfRun(every10ms.Cadence)
 	rule.Faults = []Outage{fault}

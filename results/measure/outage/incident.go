@@ -198,7 +198,7 @@ func (m *Meter) join(gaps, other []Gap) (joined []Gap) {
 		}
 		previous := &joined[len(joined)-1]
 		between := Outage{From: previous.To, To: g.From}
-		covers := func(o Gap) bool { return o.Verdict == Down && o.From <= between.From && between.To <= o.To }
+		covers := func(o Gap) bool { return o.Verdict == Down && o.From < between.From && between.To < o.To }
 		if previous.Verdict != Down || between.Length() > max(previous.Length(), g.Length())/2 || !slices.ContainsFunc(other, covers) {
 			joined = append(joined, g)
 			continue

@@ -12,6 +12,7 @@ import (
 type Probe struct {
 	Sent, Done time.Duration
 	Outcome    Outcome
+	Series     Series
 }
 
 // An Outcome is what became of a probe.
@@ -33,7 +34,8 @@ func (p Probe) latency() time.Duration { return p.Done - p.Sent }
 // A Meter finds the gaps of one stream of probes. In a watch, its memory depends only on the probes in flight.
 type Meter struct {
 	Rule
-	blind *BlindSpots
+	Others Others // optional
+	blind  *BlindSpots
 
 	responses, sends view
 
@@ -42,6 +44,7 @@ type Meter struct {
 	failures attempts // the probes between the last success in sends and the queue
 	latest   Probe    // the success that was sent last
 	latestID int
+	history  History // the probes before the queue
 
 	start        time.Duration // when the first probe was sent
 	latencies    latencies
@@ -74,7 +77,7 @@ func NewMeter(r Rule, blind *BlindSpots) *Meter {
 }
 
 // Sent records that a probe is sent, and returns its ID. Calls must be in the order of their times.
-func (m *Meter) Sent(at time.Duration) (id int) {
+func (m *Meter) Sent(at time.Duration, series Series) (id int) {
 	id = m.base + len(m.queue)
 	if id == 0 {
 		m.start = at
@@ -82,7 +85,7 @@ func (m *Meter) Sent(at time.Duration) (id int) {
 		m.responses.last = at - m.Step
 		m.sends.last = at - m.Step
 	}
-	m.queue = append(m.queue, Probe{Sent: at})
+	m.queue = append(m.queue, Probe{Sent: at, Series: series})
 	return id
 }
 
@@ -132,12 +135,16 @@ func (m *Meter) dequeue() {
 	n := 0
 	for ; n < len(m.queue) && m.queue[n].Outcome != InFlight; n++ {
 		p := m.queue[n]
+		m.history.Add(p)
 		if p.Outcome != Succeeded {
 			m.failures.add(p)
 			continue
 		}
 		m.endFailures(p)
 		m.advance(&m.sends, p.Sent, p.latency())
+	}
+	if m.Watch {
+		m.history.forgetOld()
 	}
 	m.base += n
 	if n == len(m.queue) {
@@ -220,7 +227,7 @@ func (m *Meter) End(at time.Duration) {
 	hopeless := m.hopeless()
 	for i := range m.queue {
 		if p := &m.queue[i]; p.Outcome == InFlight {
-			*p = Probe{Sent: p.Sent, Done: max(at, p.Sent), Outcome: Succeeded}
+			*p = Probe{Sent: p.Sent, Done: max(at, p.Sent), Outcome: Succeeded, Series: p.Series}
 			if p.latency() > hopeless {
 				p.Outcome = Failed
 			}
@@ -268,7 +275,7 @@ func (m *Meter) Replay(probes iter.Seq[Probe], end time.Duration) []Gap {
 		if len(batch) == cap(batch) {
 			flush(p.Sent)
 		}
-		batch = append(batch, completion{p, m.Sent(p.Sent)})
+		batch = append(batch, completion{p, m.Sent(p.Sent, p.Series)})
 	}
 	flush(end + 1)
 	for _, c := range batch {

@@ -24,7 +24,7 @@ type service func(sent time.Duration) (time.Duration, Outcome)
 func (s service) probe() (all []Probe) {
 	for at := time.Duration(0); at < length; at += 10 * ms {
 		latency, outcome := s(at - 5*second)
-		all = append(all, Probe{at, at + latency, outcome})
+		all = append(all, Probe{Sent: at, Done: at + latency, Outcome: outcome})
 	}
 	return all
 }
@@ -212,7 +212,7 @@ func TestTakeAtAnyTime(t *testing.T) {
 			switch {
 			case e.at > length:
 			case !e.done:
-				m.Sent(e.at)
+				m.Sent(e.at, 0)
 			default:
 				if m.Done(e.id, probes[e.id]); random.IntN(int(1+seed*seed)) == 0 {
 					live = append(live, m.Take(e.at-250*ms)...)
@@ -230,7 +230,7 @@ func TestTakeAtAnyTime(t *testing.T) {
 func TestLongOutageTakesNoMemory(t *testing.T) {
 	m := NewMeter(every10ms, new(BlindSpots))
 	for at := time.Duration(0); at < time.Hour; at += 10 * ms {
-		m.Done(m.Sent(at), Probe{at, at + ms, Failed})
+		m.Done(m.Sent(at, 0), Probe{Sent: at, Done: at + ms, Outcome: Failed})
 	}
 	if gap, ok := m.Open(time.Hour); !ok || gap.Length() != time.Hour || cap(m.queue) > 8 {
 		t.Errorf("after an hour, the outage is %+v, and the meter has room for %d probes", gap, cap(m.queue))
@@ -241,8 +241,8 @@ func TestLongOutageTakesNoMemory(t *testing.T) {
 func TestOutageIsFinalBeforeItsProbesTimeOut(t *testing.T) {
 	m := NewMeter(every10ms, new(BlindSpots))
 	for at := time.Duration(0); at < 7*second; at += 10 * ms {
-		if id := m.Sent(at); !during(at-5*second, second) {
-			m.Done(id, Probe{at, at + ms, Succeeded})
+		if id := m.Sent(at, 0); !during(at-5*second, second) {
+			m.Done(id, Probe{Sent: at, Done: at + ms, Outcome: Succeeded})
 		}
 	}
 	if got, want := describe(m.Take(7*second)), "down 1.0 in [1.0, 1.0]"; got != want {
@@ -258,7 +258,7 @@ func TestWatchForgetsOldStretches(t *testing.T) {
 		if at > 3*time.Minute {
 			done = at.Truncate(200*ms) + 200*ms
 		}
-		probes = append(probes, Probe{at, done, Succeeded})
+		probes = append(probes, Probe{Sent: at, Done: done, Outcome: Succeeded})
 	}
 	m := NewMeter(every10ms, new(BlindSpots))
 	outages := outagesIn(m.Replay(slices.Values(probes), 5*time.Minute))

@@ -25,7 +25,7 @@ func watchUntil(now time.Duration, probes []Probe) []Gap {
 	m := NewMeter(every10ms, new(BlindSpots))
 	for _, p := range probes {
 		if p.Done <= now {
-			m.Done(m.Sent(p.Sent), p)
+			m.Done(m.Sent(p.Sent, 0), p)
 		}
 	}
 	return m.Take(now)

@@ -57,7 +57,7 @@ type Verdict uint8
 const (
 	Down       Verdict = iota
 	Unobserved         // nines was suspended, or sent nothing
-	Ordinary           // not above the floor that the stream's ordinary pause sets
+	Ordinary           // not above the floor that the stream's ordinary pause sets, or a run of failures by chance
 	Idle               // as Ordinary, but no request waited or failed in it
 	Short              // shorter than [Rule].MinLength
 )

@@ -13,6 +13,8 @@ type pause struct {
 	delay      time.Duration // see [pause.span]
 	resumed    time.Duration // when the success that ended it was sent
 	idle       time.Duration // the time at its end in which no request was observing the service
+	// failureRate is how likely each of its probes was to fail by chance.
+	failureRate float64
 
 	// For a pause between responses:
 	latest    Outage        // when the success that was sent last before it was in flight
@@ -23,6 +25,14 @@ type pause struct {
 // span returns when the pause shows in the responses. Send times are delayed by the usual latency, so that
 // both views, and all streams, show one incident at the same time.
 func (p pause) span() Outage { return Outage{From: p.From + p.delay, To: p.To + p.delay} }
+
+// sentFrom returns when the last success before the pause was sent.
+func (p pause) sentFrom() time.Duration {
+	if p.bySendTime || p.initial {
+		return p.From
+	}
+	return p.latest.From
+}
 
 // mayBeOutage reports whether a pause is long enough to be an outage of a service that has no ordinary pauses.
 func (m *Meter) mayBeOutage(p pause) bool { return p.Length()-m.Step >= m.Shortest() }
@@ -90,6 +100,7 @@ func (m *Meter) endFailures(next Probe) {
 		if m.mayBeOutage(p) { // outages must not overlap
 			m.delayedUntil = p.To + p.delay
 		}
+		p.failureRate = m.pastFailureRate(p)
 		m.sends.pauses = append(m.sends.pauses, p)
 	}
 	m.failures = attempts{}
@@ -129,6 +140,7 @@ func (m *Meter) silence(id int, next Probe) pause {
 	p.latest = Outage{From: m.latest.Sent, To: m.latest.Done}
 	p.expected = latency
 	p.resumed = sent
+	p.failureRate = m.pastFailureRate(p)
 	if a.unsent > Factor*a.sent && m.lostBefore(p.From) > 2*a.sent { // those hold our connections
 		p.idle = p.Length()
 	}
@@ -195,9 +207,20 @@ func (m *Meter) endsOnSchedule(p *pause) bool {
 	return (spacing-2*m.Period).Abs() < m.Step/2 && !waited
 }
 
-// judge returns the gap of a pause. If a blind spot hides a part of it, it also returns the outages in the
-// other parts.
+// judge returns the gaps of a pause.
 func (m *Meter) judge(p pause) (gaps []Gap) {
+	if !m.Watch && p.sent > 0 && p.Length() > 2*m.Period { // no shorter one is an outage
+		p.failureRate = m.history.failureRateAround(Outage{From: p.sentFrom() + 1, To: p.resumed}, p.sent)
+	}
+	for _, part := range m.divide(p) {
+		gaps = append(gaps, m.judgePart(part)...)
+	}
+	return gaps
+}
+
+// judgePart returns the gap of a pause in which no stream had a success. If a blind spot hides a part of it, it also
+// returns the outages in the other parts.
+func (m *Meter) judgePart(p pause) (gaps []Gap) {
 	minSilence := m.minSilence(p)
 	if p.Length() < minSilence {
 		if !p.initial && p.To > 0 { // the wait for the first response is no pause of the service
@@ -230,13 +253,14 @@ func (m *Meter) judge(p pause) (gaps []Gap) {
 		seen.From = seen.To
 	}
 	hidden := m.blind.Hides(whole.Outage)
+	byChance := m.byChance(p)
 	var waited time.Duration
 	for _, part := range m.blind.Remove(seen, 0) {
 		unobserved := m.unobserved(p, part)
 		reconnect, reconnects := m.blind.reconnecting(part, p.resumed+m.Period)
 		length := part.Length() - max(unobserved, reconnect)
 		waited = max(waited, length)
-		if m.longEnough(p, length) && p.Length()-unobserved >= minSilence {
+		if !byChance && m.longEnough(p, length) && p.Length()-unobserved >= minSilence {
 			g := whole
 			g.Outage = part
 			g.From += p.delay
@@ -261,9 +285,9 @@ func (m *Meter) judge(p pause) (gaps []Gap) {
 		whole.Verdict = Short
 	case whole.Length() < m.MinLength:
 		return nil
-	case whole.Length() > floor || hidden:
+	case whole.Length() > floor && !byChance || hidden:
 		whole.Verdict = Unobserved
-	case p.failed+p.unsent > 0 || waited >= m.MinLength || Overlap(m.blind.Stalls, whole.Outage) > 0:
+	case byChance || p.failed+p.unsent > 0 || waited >= m.MinLength || Overlap(m.blind.Stalls, whole.Outage) > 0:
 		whole.Verdict = Ordinary
 		whole.Upper = whole.Length() + m.Step
 	default:

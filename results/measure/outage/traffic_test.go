@@ -19,9 +19,9 @@ type observations struct {
 
 func request(sent, done time.Duration, failed bool) Probe {
 	if failed {
-		return Probe{sent, done, Failed}
+		return Probe{Sent: sent, Done: done, Outcome: Failed}
 	}
-	return Probe{sent, done, Succeeded}
+	return Probe{Sent: sent, Done: done, Outcome: Succeeded}
 }
 
 func observe(t rapid.TB, requests []Probe) observations {
@@ -55,7 +55,7 @@ func TestTraffic(t *testing.T) {
 	same := func(a, b Outage) bool { // to within the latency
 		return (a.From-b.From).Abs() <= 2*ms && (a.To-b.To).Abs() <= 2*ms && a.Censored == b.Censored
 	}
-	hung := []Probe{{time.Second, time.Minute, Failed}}
+	hung := []Probe{{Sent: time.Second, Done: time.Minute, Outcome: Failed}}
 	for name, c := range map[string]struct {
 		requests   []Probe
 		outages    []Outage
