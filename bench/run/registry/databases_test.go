@@ -24,6 +24,8 @@ func TestDatabaseGuaranteesFollowSettings(t *testing.T) {
 		{"galera", settings{"wsrep_sync_wait": "2"}, false, results.DurableOnPowerLoss},
 		{"mysql", nil, false, results.DurableOnPowerLoss},
 		{"mysql", settings{"consistency": "BEFORE"}, true, results.DurableOnPowerLoss},
+		{"mysql", settings{"consistency": "BEFORE", "reads": "primary"}, true, results.DurableOnPowerLoss},
+		{"mysql", settings{"consistency": "BEFORE", "reads": "any"}, false, results.DurableOnPowerLoss},
 		{"mysql", settings{"consistency": "AFTER"}, false, results.DurableOnPowerLoss},
 		{"mysql", settings{"endpoints": "127.0.0.1:1"}, false, results.DurableNever},
 		{"mariadb", settings{"endpoints": "127.0.0.1:1"}, false, results.DurableNever},

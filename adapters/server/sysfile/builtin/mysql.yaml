@@ -6,7 +6,7 @@ install: micromamba install -c conda-forge mysql-server, or https://dev.mysql.co
 conflicts_with: MariaDB
 
 settings:
-  consistency: BEFORE_ON_PRIMARY_FAILOVER # group_replication_consistency. With BEFORE, a read waits for all earlier commits of the group
+  consistency: BEFORE_ON_PRIMARY_FAILOVER # group_replication_consistency. With BEFORE, a read on a member waits for all earlier commits of the group
   expel_timeout: 5 # group_replication_member_expel_timeout: the seconds for which a member is suspected, after 5 s of silence, before it is expelled
   reads: "" # Which node serves reads: primary (the default) or any (may be stale)
 
@@ -113,11 +113,13 @@ leader:
   address: '(\S+)'
   interval: 100ms
 # The number of transactions in gtid_executed, such as UUID:1-80:1000001-1000020. Each primary numbers them in a block of its own.
+# Under BEFORE, a SELECT from json_table would wait until the member has caught up, and so hide its lag. SET is exempt.
 position:
   query: >-
-    select sum(high - low + 1) from json_table(
+    set @position = (select sum(high - low + 1) from json_table(
     concat('[[', replace(replace(substring(@@global.gtid_executed, 38), '-', ','), ':', '],['), ']]'),
-    '$[*]' columns (low bigint path '$[0]', high bigint path '$[last]')) intervals
+    '$[*]' columns (low bigint path '$[0]', high bigint path '$[last]')) intervals);
+    select @position
   match: '^(\d+)$'
 switchover:
   query: >-
@@ -138,14 +140,16 @@ client:
   protocol: mysql
   user: nines
   password: "{{.Secret}}"
-  options: {reads: "{{.Settings.reads}}"}
+  options: {reads: "{{.Settings.reads}}", multiStatements: "true"} # for position
 
 quorum: majority
 
 # The group orders a transaction before the primary commits it. An isolated primary blocks writes, but serves stale reads:
 # https://dev.mysql.com/doc/refman/9.5/en/group-replication-configuring-consistency-guarantees.html
+# BEFORE prevents that, but only on a member that runs Group Replication (group_replication_trans_begin in observer_trans.cc).
+# A restarted node that has not joined yet serves what it has, so reads from any node can still be stale.
 guarantees:
-  reads: '{{if eq .Settings.consistency "BEFORE" "BEFORE_AND_AFTER" "before" "before_and_after"}}linearizable{{else}}committed{{end}}'
+  reads: '{{if and (eq .Settings.consistency "BEFORE" "BEFORE_AND_AFTER" "before" "before_and_after") (eq .Settings.reads "" "primary")}}linearizable{{else}}committed{{end}}'
   writes: linearizable
   durability: power-loss # with innodb_flush_log_at_trx_commit=1 and sync_binlog=1, the defaults
   isolation: read-committed
