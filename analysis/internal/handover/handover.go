@@ -1,4 +1,4 @@
-// Package handover describes who held the lock of an election: how often the holder changed, whether that was
+// Package handover describes who held the lock of an election: how often a holder lost it, whether that was
 // necessary, and for how long there were two. The time without a working holder is the trial's write downtime.
 package handover
 
@@ -16,8 +16,8 @@ import (
 
 // Holders describes the changes of the holder in a trial or an episode.
 type Holders struct {
-	Handovers int `json:"handovers"`
-	// Needless counts those at which the holder was running and connected. It is nil for a history without its faults.
+	Handovers int `json:"handovers"` // tenures that ended, whether or not another followed
+	// Needless counts those that no fault of the holder explains. It is nil for a history without its faults.
 	Needless *int      `json:"needless,omitempty"`
 	Overlap  number.MS `json:"overlap_ms"` // time in which several contenders believed that they held the lock
 }
@@ -26,14 +26,36 @@ type Holders struct {
 type Record struct {
 	beliefs       []bench.Belief
 	faults        []bench.FaultPart // those that hit a contender
+	writes        activity
 	handovers     []handover
 	overlaps      []outage.Outage
 	faultsUnknown bool
 }
 
+// A handover is the end of a tenure.
 type handover struct {
-	at       time.Duration
+	at       time.Duration // when the holder stopped for good, or its successor began if that was earlier
 	needless bool
+}
+
+// activity is what the guarded writes show.
+type activity struct {
+	lastDue  time.Duration                 // when the application last wanted to write
+	lastSent map[bench.Token]time.Duration // of the writes that were not refused
+}
+
+func activityOf(t *record.Trial) activity {
+	a := activity{lastSent: map[bench.Token]time.Duration{}}
+	for s := range t.Each {
+		if s.Class != bench.Main || s.Kind != bench.Write {
+			continue
+		}
+		a.lastDue = max(a.lastDue, s.Due)
+		if s.Outcome == bench.OK || s.Outcome == bench.Unknown {
+			a.lastSent[s.Token()] = max(a.lastSent[s.Token()], s.Sent)
+		}
+	}
+	return a
 }
 
 // Of returns the record of a trial, or nil unless its workload is an election.
@@ -49,13 +71,13 @@ func Of(t *record.Trial) *Record {
 			}
 		}
 	}
-	r := newRecord(bench.Beliefs(t.BeliefSamples()), faults)
+	r := newRecord(bench.Beliefs(t.BeliefSamples()), faults, activityOf(t))
 	r.faultsUnknown = t.Kind().IsImported() && len(t.Spans) == 0
 	return r
 }
 
-func newRecord(beliefs []bench.Belief, faults []bench.FaultPart) *Record {
-	r := &Record{beliefs: beliefs, faults: faults}
+func newRecord(beliefs []bench.Belief, faults []bench.FaultPart, writes activity) *Record {
+	r := &Record{beliefs: beliefs, faults: faults, writes: writes}
 	var holder bench.Belief // the latest tenure, from its first belief until the end of its last
 	believedUntil := -bench.Never
 	for i, b := range beliefs {
@@ -71,27 +93,38 @@ func newRecord(beliefs []bench.Belief, faults []bench.FaultPart) *Record {
 		case sameTenure:
 			holder.To = b.To
 		case !deposedAlready:
-			r.handovers = append(r.handovers, handover{at: b.From, needless: !r.disabled(holder, b.From)})
+			r.endTenure(holder, b.From)
 			holder = b
 		}
+	}
+	// A holder that stops after the last write has only been shut down.
+	if len(beliefs) > 0 && holder.To < writes.lastDue {
+		r.endTenure(holder, bench.Never)
 	}
 	return r
 }
 
-// disabled reports whether a holder could not have worked at some time. A crash ends its tenure for good.
-func (r *Record) disabled(holder bench.Belief, at time.Duration) bool {
-	return slices.ContainsFunc(r.faults, func(p bench.FaultPart) bool {
-		return hit(&p, holder, at) && (p.ContenderEffect == bench.EffectStopped || at <= p.To)
-	})
+// endTenure records a handover. It belongs to the time at which the lock was lost, however late the successor comes.
+//
+// It was necessary if a fault hit the holder, which then never worked again. When the holder stopped believing does not
+// tell, because a paused one can notice the loss only after the pause.
+func (r *Record) endTenure(holder bench.Belief, successor time.Duration) {
+	at := min(holder.To, successor)
+	workedUntil := min(at, r.writes.lastSent[holder.Token])
+	explains := func(p bench.FaultPart) bool {
+		return hit(&p, holder, successor) && (p.ContenderEffect == bench.EffectStopped || workedUntil < p.To)
+	}
+	r.handovers = append(r.handovers, handover{at: at, needless: !slices.ContainsFunc(r.faults, explains)})
 }
 
-// hit reports whether a fault acted on a holder before some time. A fault that was imported does not name its contender.
-func hit(p *bench.FaultPart, holder bench.Belief, before time.Duration) bool {
+// hit reports whether a fault acted on a holder before its successor began. A fault that was imported does not name its
+// contender, so it must have begun during the tenure.
+func hit(p *bench.FaultPart, holder bench.Belief, successor time.Duration) bool {
 	if p.Contender == "" {
-		return holder.From <= p.From && p.From < before
+		return holder.From <= p.From && p.From <= holder.To && p.From < successor
 	}
 	// An injection that finds no holder waits for one, so it can begin before the tenure that it hits.
-	return p.Contender == bench.ContenderName(holder.Contender) && holder.From <= p.To && p.From < before
+	return p.Contender == bench.ContenderName(holder.Contender) && holder.From <= p.To && p.From < successor
 }
 
 // In returns what happened in a period.

@@ -32,11 +32,11 @@ func holders() []Metric {
 	return []Metric{
 		of(Metric{
 			ID: Handovers, Unit: Count, Aggregate: Sum,
-			Definition: "elections of a new holder of the lock, or of the same contender with a new lease",
+			Definition: "times that a holder lost the lock, whether or not a successor was elected",
 		}, func(h *handover.Holders) Sample { return Of(h.Handovers) }),
 		of(Metric{
 			ID: NeedlessHandovers, Unit: Count, Aggregate: Sum,
-			Definition: "handovers at which the previous holder had not crashed, and was neither paused nor isolated",
+			Definition: "handovers that no crash, pause or isolation of the holder explains",
 		}, func(h *handover.Holders) Sample {
 			if h.Needless == nil {
 				return None()

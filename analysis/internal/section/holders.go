@@ -24,7 +24,7 @@ func holderDefinition(id metric.ID) string {
 	case metric.Downtime, metric.TotalDowntime:
 		return "Downtime: time without a working holder, in which no guarded write succeeded."
 	case metric.NeedlessHandovers:
-		return "Needless handovers: the holder was replaced although it was running and connected."
+		return "Needless handovers: the holder lost the lock although it was running and connected."
 	case metric.HolderOverlap:
 		return "Holder overlap: time in which two contenders believed that they held the lock."
 	}
