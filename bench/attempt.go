@@ -37,7 +37,7 @@ func (p *slot) recordAttempts(client Repeater, s *Sample) {
 		failed := Sample{Due: s.Due, Sent: a.Sent.Sub(r.base), Done: a.Done.Sub(r.base)}
 		p.fill(&failed, &a.Op, r.sessions.Add(1), OutcomeOf(a.Err))
 		failed.Class = Attempt
-		failed.Node = uint16(a.Node)
+		failed.Node = NodeAt(a.Node)
 		if a.Op.Txn != nil {
 			p.recordTxn(&a.Op, Reply{}, a.Err)
 		}

@@ -44,6 +44,8 @@ type Status struct {
 	// LeaderUnanswered means that the node is up, but the request for its leader failed or timed out.
 	// Leader and Term may then be out of date.
 	LeaderUnanswered bool `json:"-"`
+	// LeaderInferred means that the node did not say whom it follows. Leader and Term then come from other nodes.
+	LeaderInferred bool `json:"-"`
 }
 
 // An Inspector is a [Cluster] whose nodes report their status.

@@ -77,6 +77,9 @@ type Event struct {
 	Within time.Duration `json:"within_ns,omitempty"`
 	// Unanswered means that polls failed or timed out during Within, so At may be when they resumed.
 	Unanswered bool `json:"unanswered,omitempty"`
+	// Inferred is set for an EventFollows or EventNoLeader that the node did not report. It only reflects what other
+	// nodes say of their own roles, so it does not show what this node knows.
+	Inferred bool `json:"inferred,omitempty"`
 	// WillRestart is set for an EventFailed if a restart policy starts the process again.
 	WillRestart bool `json:"will_restart,omitempty"`
 

@@ -53,7 +53,7 @@ type Router interface {
 
 // A Route describes the requests that were sent for one operation.
 type Route struct {
-	Node   int   // the node that served the operation, or the last one tried
+	Node   int   // the node that served the operation, or the last one tried; negative if that was not observed
 	Tries  uint8 // number of requests, including hedges
 	Hedges uint8 // requests sent while another was still in flight
 }

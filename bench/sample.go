@@ -85,7 +85,7 @@ type Sample struct {
 
 	User    uint32
 	Size    uint32
-	Node    uint16 // index of the dialed node; with a Router, of the node that served the operation
+	Node    uint16 // index of the dialed node; with a Router, of the node that served the operation, or NoNode
 	Kind    Kind
 	Outcome Outcome
 	Class   Class

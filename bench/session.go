@@ -170,7 +170,7 @@ func (p *slot) fill(s *Sample, op *Op, session uint64, outcome Outcome) {
 }
 
 func (s *Sample) setRoute(r Route) {
-	s.Node, s.Tries, s.Hedges = uint16(r.Node), r.Tries, r.Hedges
+	s.Node, s.Tries, s.Hedges = NodeAt(r.Node), r.Tries, r.Hedges
 }
 
 var errClientPanic = errors.New("the client panicked")

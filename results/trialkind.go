@@ -121,11 +121,14 @@ func (k TrialKind) UsesBroker() bool { return k.broker }
 // ElectsHolder reports whether the workload is the guarded writes of an elected holder of a lock.
 func (k TrialKind) ElectsHolder() bool { return k.election }
 
-// LackedHolder reports whether an operation is a guarded write that was due while no holder worked. It was sent to no
-// node, whichever its sample names.
-func (k TrialKind) LackedHolder(s *bench.Sample) bool {
-	guarded := k.election && s.Class == bench.Main && s.Kind == bench.Write
-	return guarded && !s.IsGuarded() && s.Outcome == bench.Rejected
+// NodeOf returns the node that an operation was addressed to, or [bench.NoNode]. If the load does not choose the nodes,
+// an operation that was never sent has none, whichever its sample names.
+func (k TrialKind) NodeOf(s *bench.Sample) uint16 {
+	lackedHolder := k.election && s.Kind == bench.Write && !s.IsGuarded() && s.Outcome == bench.Rejected
+	if s.Class == bench.Main && !k.LoadChoosesNodes() && (lackedHolder || s.Outcome == bench.Dropped) {
+		return bench.NoNode
+	}
+	return s.Node
 }
 
 // LoadChoosesNodes reports whether each request of the workload went to the node that the load chose for it. A route

@@ -46,7 +46,7 @@ func (w *pollWindow) change(node string, role bench.Role, a statusReply) (bench.
 // leaderEvent returns the event for a node's status, and whether the leader or term has changed since
 // the given role.
 func leaderEvent(node string, role bench.Role, s bench.Status) (e bench.Event, ok bool) {
-	e = bench.Event{Node: node, Term: s.Term}
+	e = bench.Event{Node: node, Term: s.Term, Inferred: s.LeaderInferred}
 	switch s.Leader {
 	case "":
 		e.Kind = bench.EventNoLeader

@@ -39,6 +39,7 @@ type poller struct {
 
 	// Only the polling goroutine uses these.
 	role     bench.Role // as last reported
+	inferred bool       // the node did not name that role's leader itself
 	window   pollWindow
 	backoff  refusal.Backoff
 	answered time.Time // when the latest request was sent that got a valid response
@@ -156,9 +157,11 @@ func (p *poller) responded(a statusReply) {
 		p.role = bench.Role{}
 		p.window = pollWindow{}
 	}
-	if e, changed := p.window.change(p.place.Name, p.role, a); changed {
+	confirmed := p.inferred && !a.LeaderInferred // the node now says itself what was only inferred
+	if e, changed := p.window.change(p.place.Name, p.role, a); changed || confirmed {
 		p.report(e)
 	}
+	p.inferred = a.LeaderInferred
 	p.role = bench.Role{Leader: a.Leader, Term: a.Term}
 }
 

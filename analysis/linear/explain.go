@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"nines/bench"
@@ -149,15 +148,8 @@ func (t *explainer) describe(op int32) string {
 	if t.names != nil {
 		node = t.names.Wire.NodeOf(s)
 	}
-	fmt.Fprintf(&b, " (%s, %s)", t.names.Who(s.Session, t.node(node)), Span(s, t.names))
+	fmt.Fprintf(&b, " (%s, %s)", t.names.Who(s.Session, bench.NodeName(t.nodes, node)), Span(s, t.names))
 	return b.String()
-}
-
-func (t *explainer) node(n uint16) string {
-	if int(n) < len(t.nodes) {
-		return t.nodes[n]
-	}
-	return "n" + strconv.Itoa(int(n))
 }
 
 // Span formats the period in which an operation was in flight.

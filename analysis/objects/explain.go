@@ -2,7 +2,6 @@ package objects
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 
 	"nines/bench"
@@ -19,10 +18,7 @@ func (h *history) describe(o *op) string {
 		}
 		o = &late
 	}
-	node := "n" + strconv.Itoa(int(s.Node))
-	if int(s.Node) < len(h.Nodes) {
-		node = h.Nodes[s.Node]
-	}
+	node := bench.NodeName(h.Nodes, s.Node)
 	return fmt.Sprintf("%s (%s, %s)", h.describeAction(o), h.Names.Who(s.Session, node), h.span(o))
 }
 

@@ -65,11 +65,7 @@ func (t *explainer) details(n int32) string {
 }
 
 func (h *history) who(s *bench.Sample) string {
-	node := "n" + strconv.Itoa(int(s.Node))
-	if int(s.Node) < len(h.Nodes) {
-		node = h.Nodes[s.Node]
-	}
-	return h.Names.Who(s.Session, node)
+	return h.Names.Who(s.Session, bench.NodeName(h.Nodes, s.Node))
 }
 
 // sample returns an operation's sample, from the complete history if there is one.

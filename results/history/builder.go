@@ -3,7 +3,6 @@ package history
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -139,22 +138,21 @@ func (b *builder) finish(f *results.Facts) error {
 	return err
 }
 
-// noNode is the node of an operation that names none, such as a dropped one.
-const noNode = math.MaxUint16
-
-// numberNodes numbers the nodes in the order of their names.
+// numberNodes numbers the nodes in the order of their names. If no operation names a node, all went to one that is
+// called "all". So did a probe that names none, because probes are analyzed by node.
 func (b *builder) numberNodes() {
-	if len(b.nodes.list) == 1 && b.nodes.list[0] == "" {
-		b.nodes.list[0], b.noNodes = "all", true
-	}
-	if b.noNodes = b.noNodes || len(b.nodes.list) == 0; len(b.nodes.list) == 0 {
+	b.noNodes = b.noNodes || len(b.nodes.list) == 0
+	if len(b.nodes.list) == 0 {
 		b.nodes.index([]byte("all"))
+	}
+	for i := range b.samples {
+		if s := &b.samples[i]; s.Node == bench.NoNode && (b.noNodes || s.Class == bench.Probe) {
+			s.Node, _ = b.nodes.index([]byte("all"))
+		}
 	}
 	now := b.nodes.sort()
 	for i := range b.samples {
-		if s := &b.samples[i]; s.Node == noNode {
-			s.Node = 0
-		} else {
+		if s := &b.samples[i]; s.Node != bench.NoNode {
 			s.Node = now[s.Node]
 		}
 	}

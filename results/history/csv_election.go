@@ -16,13 +16,7 @@ func isBelief(s *bench.Sample) bool { return s.Kind == bench.Campaign || s.Kind 
 
 // hasNode reports whether an operation involved the node that its sample names.
 func (h *History) hasNode(s *bench.Sample) bool {
-	return !isBelief(s) && !results.KindOf(&h.Facts).LackedHolder(s)
-}
-
-// needsNoNode reports whether the row's operation may have reached no node.
-func (r *row) needsNoNode(s *bench.Sample) bool {
-	lackedHolder := r.object == bench.Election && s.Outcome == bench.Rejected && len(r.cells[colToken]) == 0
-	return s.Outcome == bench.Dropped || isBelief(s) || lackedHolder
+	return !isBelief(s) && results.KindOf(&h.Facts).NodeOf(s) != bench.NoNode
 }
 
 func appendToken(b []byte, s *bench.Sample) []byte {

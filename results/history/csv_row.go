@@ -261,8 +261,8 @@ func (r *row) parseSample() (s bench.Sample, ok bool) {
 	}
 	s.User = r.users.id(user)
 	var few bool
-	if r.needsNoNode(&s) && len(r.cells[colNode]) == 0 {
-		s.Node = noNode
+	if len(r.cells[colNode]) == 0 {
+		s.Node = bench.NoNode
 	} else if s.Node, few = r.nodes.index(r.cells[colNode]); !few {
 		ok = r.errorf(colNode, "there are more than %d nodes", len(r.nodes.list))
 	}

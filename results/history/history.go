@@ -221,7 +221,7 @@ func (b *builder) readParquet() error {
 		if s.Kind == bench.Transact {
 			return &Problem{File: b.path, Text: "the file has transactions, whose micro-operations are in " + results.TxnsFile + ": pass the trial's directory instead"}
 		}
-		for int(s.Node) >= len(b.nodes.list) {
+		for s.Node != bench.NoNode && int(s.Node) >= len(b.nodes.list) {
 			b.nodes.index(fmt.Appendf(nil, "n%d", len(b.nodes.list)+1))
 		}
 	}

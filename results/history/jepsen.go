@@ -82,7 +82,6 @@ func (b *builder) readEDN(in *bufio.Reader, size int64) error {
 		return cmp.Or(b.finishReading(), err)
 	}
 	j.settleUnexplained()
-	j.assignDefaultNode()
 	j.splitDrains()
 	j.convertToSets()
 	j.noteAssumptions()
@@ -177,7 +176,7 @@ func (j *jepsen) invoke(v *edn.Value, process, f string, at time.Duration) error
 	}
 	s := bench.Sample{Due: at, Sent: at, Done: bench.Never, Outcome: bench.Unknown, Class: bench.Main, Session: j.sessions.id([]byte(process))}
 	s.User = j.users.id([]byte(process))
-	s.Node = noNode
+	s.Node = bench.NoNode
 	j.setNode(&s, v)
 	if f == drain {
 		s.Class = bench.Final
@@ -241,7 +240,7 @@ func (j *jepsen) complete(v *edn.Value, process, f string, outcome bench.Outcome
 	if err != nil {
 		return err
 	}
-	if s.Node == noNode {
+	if s.Node == bench.NoNode {
 		j.setNode(s, v)
 	}
 	j.markFinal(s, v)

@@ -102,16 +102,6 @@ func (j *jepsen) setNode(s *bench.Sample, v *edn.Value) {
 	}
 }
 
-// assignDefaultNode assigns the operations that name no node to a node called "all".
-func (j *jepsen) assignDefaultNode() {
-	j.noNodes = len(j.nodes.list) == 0
-	for i := range j.samples {
-		if s := &j.samples[i]; s.Node == noNode {
-			s.Node, _ = j.nodes.index([]byte("all"))
-		}
-	}
-}
-
 // keyedValue returns an operation's :value, as [key value] if it has a separate :key.
 func keyedValue(v *edn.Value) (*edn.Value, error) {
 	value, ok := v.Get("value")

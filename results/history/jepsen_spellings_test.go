@@ -82,9 +82,9 @@ func TestNodeFromCompletion(t *testing.T) {
 {:process 1, :type :invoke, :f :read, :time 5, :clock-offsets {}}`, Options{})
 	var at []string
 	for _, s := range h.Samples {
-		at = append(at, h.Facts.Nodes[s.Node])
+		at = append(at, bench.NodeName(h.Facts.Nodes, s.Node))
 	}
-	if got := strings.Join(at, " "); got != "n2 n1 all" {
+	if got := strings.Join(at, " "); got != "n2 n1 "+bench.UnknownNode {
 		t.Error(got)
 	}
 	checkNotes(t, messages, "unknown field", notesText(h), "clock-offsets")

@@ -18,8 +18,8 @@
 //     for one lease.
 //   - On ZooKeeper, each znode watches the one before it. The fencing token is the zxid that created the znode, and a
 //     guarded write is a multi that checks that znode. After a disconnection, the holder continues if its session is
-//     still valid. The client waits 1 s after all servers have refused it, and up to the lease divided by their number
-//     for one that is silent.
+//     still valid. Like the Java client, it gives the session up after 4/3 of the lease without contact. The client
+//     waits 1 s after all servers have refused it, and up to the lease divided by their number for one that is silent.
 //
 // The load goes to the latest holder, and fails at once while there is none. load.policy is therefore ignored with a
 // warning, and a route is refused.

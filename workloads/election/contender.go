@@ -3,6 +3,7 @@ package election
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -132,7 +133,7 @@ func (t *tenure) writeUnprompted(ctx context.Context) {
 	w, err := t.write(ctx, &op)
 	s := bench.Sample{
 		Kind: bench.Write, Key: op.Key, Arg: op.Arg, Size: op.Size,
-		Outcome: bench.OutcomeOf(err), Node: uint16(t.all.nodeIndex(w.Node, 0)),
+		Outcome: bench.OutcomeOf(err), Node: bench.NodeAt(slices.Index(t.all.nodes, w.Node)),
 	}
 	s.SetRevision(bench.Revision(w.Revision))
 	if errors.Is(err, bench.ErrFenced) {

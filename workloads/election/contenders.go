@@ -190,14 +190,6 @@ func (c *Contenders) nextUnprompted() (op bench.Op) {
 	return op
 }
 
-// nodeIndex returns the index of a node, or the fallback if its name is not known.
-func (c *Contenders) nodeIndex(name string, fallback int) int {
-	if i := slices.Index(c.nodes, name); i >= 0 {
-		return i
-	}
-	return fallback
-}
-
 // Crash ends a contender without releasing its lease. It starts again, without any state, when restart is called.
 func (c *Contenders) Crash(name string) (restart func()) {
 	return c.processOf(name).inject(func(s *processState) { s.crashes++ }, func(s *processState) { s.crashes-- })

@@ -3,6 +3,7 @@ package election
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"nines/bench"
 )
@@ -24,27 +25,28 @@ func (s guardedSource) Next(op *bench.Op) bool {
 }
 
 // Dial implements [bench.Dialer] for the writes of [Contenders.Guard]. The holder's client chooses the node.
-func (c *Contenders) Dial(_ context.Context, node string, _ uint64) (bench.Client, error) {
-	return &holderSession{all: c, node: c.nodeIndex(node, 0)}, nil
+func (c *Contenders) Dial(_ context.Context, _ string, _ uint64) (bench.Client, error) {
+	return &holderSession{all: c}, nil
 }
 
 // A holderSession passes each write to the holder. It implements [bench.Router].
 type holderSession struct {
 	all  *Contenders
-	node int // the node that got the last write, as far as that is known
+	node int // the node that got the last write, or -1
 }
 
 var errNoHolder = fmt.Errorf("no running contender holds the lock: %w", bench.ErrRejected)
 
 // Do implements [bench.Client]. The reply has the write's revision.
 func (s *holderSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
+	s.node = -1
 	t := s.all.holder()
 	if t == nil || t.token != op.Token() || !t.works() {
 		op.SetToken(0) // the holder may have stopped since Next, and the history must show that nothing was sent
 		return bench.Reply{}, errNoHolder
 	}
 	w, err := t.write(ctx, op)
-	s.node = s.all.nodeIndex(w.Node, s.node)
+	s.node = slices.Index(s.all.nodes, w.Node)
 	return bench.Reply{Value: w.Revision}, err
 }
 

@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -33,7 +34,7 @@ func (s *Server) Open(_ context.Context, all []host.Place, w *host.World) (bench
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.clients[allNodes] = c
-	return &application{s, c, w}, nil
+	return &application{s, c, w, all}, nil
 }
 
 // allNodes is the key of the application's client in Server.clients. No node has this name.
@@ -44,30 +45,31 @@ type application struct {
 	server *Server
 	client *clientv3.Client
 	world  *host.World
+	all    []host.Place
 }
 
-// Dial implements [bench.Dialer]. The node name comes from the load's balancing policy, but the client
-// library chooses the node that serves.
-func (a *application) Dial(_ context.Context, name string, _ uint64) (bench.Client, error) {
+// Dial implements [bench.Dialer]. It ignores the node name, because the client library chooses the node that serves.
+func (a *application) Dial(_ context.Context, _ string, _ uint64) (bench.Client, error) {
 	s := &session{client: a.client, keys: a.world.Keys, stale: a.server.Reads == Serializable, revisions: a.world.Watches}
-	return &appSession{s, a, slices.Index(a.world.Nodes, name)}, nil
+	return &appSession{session: s, app: a}, nil
 }
 
 // appSession is a session of the application. It implements [bench.Router].
 type appSession struct {
 	*session
 	app  *application
-	node int // the node that served the last request; initially the policy's choice
+	node int // the node that got the last request, or -1
 }
 
 // Do implements [bench.Client].
 func (r *appSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
+	ctx, request := trackDelivery(ctx)
 	reply, err := r.session.Do(ctx, op)
+	node := request.node(r.app.all)
 	if err == nil {
-		if i := slices.Index(r.app.world.Nodes, r.app.server.memberName(r.member)); i >= 0 {
-			r.node = i
-		}
+		node = cmp.Or(r.app.server.memberName(r.member), node)
 	}
+	r.node = slices.Index(r.app.world.Nodes, node)
 	return reply, err
 }
 

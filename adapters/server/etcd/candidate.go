@@ -20,9 +20,10 @@ import (
 	"nines/workloads/election"
 )
 
-// The gRPC keepalive of etcdctl. The library's default is none, so a client would never leave a silent node.
+// The gRPC keepalive of etcdctl. The library's default is none, so a client would never leave a silent node. With
+// these, it leaves after 16 s. etcdctl asks for a ping after 2 s, which grpc.WithKeepaliveParams raises to 10 s.
 const (
-	keepAliveTime    = 2 * time.Second
+	keepAliveTime    = 10 * time.Second
 	keepAliveTimeout = 6 * time.Second
 )
 
@@ -53,13 +54,14 @@ func (s *Server) NewCandidate(all []host.Place, keys string, set election.Settin
 	if err != nil {
 		return nil, fmt.Errorf("client of all nodes: %w", err)
 	}
-	return &candidate{server: s, client: client, keys: keys, lease: set.Lease}, nil
+	return &candidate{server: s, client: client, all: all, keys: keys, lease: set.Lease}, nil
 }
 
 // A candidate implements [election.Candidate].
 type candidate struct {
 	server *Server
 	client *clientv3.Client
+	all    []host.Place
 	keys   string
 	lease  time.Duration
 
@@ -89,6 +91,8 @@ func (c *candidate) Campaign(ctx context.Context) (token uint64, err error) {
 	})
 	select {
 	case <-elected:
+		// Campaign only waits for the earlier keys to go, so the candidate's own may have expired too. An application
+		// then believes that it was elected, and so does the candidate, until its first write is refused.
 		c.claim = clientv3.Compare(clientv3.CreateRevision(e.Key()), "=", e.Rev())
 		return uint64(e.Rev()), nil
 	case <-c.session.Done():
@@ -128,7 +132,7 @@ func (c *candidate) Write(ctx context.Context, op *bench.Op) (election.Written, 
 	ctx, request := trackDelivery(ctx)
 	done, err := c.client.Txn(ctx).If(c.claim).Then(put).Commit()
 	if err != nil {
-		return election.Written{}, request.rejectIfUnsent(classify(err))
+		return election.Written{Node: request.node(c.all)}, request.rejectIfUnsent(classify(err))
 	}
 	w := election.Written{Node: c.server.memberName(done.Header.MemberId)}
 	if !done.Succeeded {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -13,13 +14,14 @@ import (
 	"google.golang.org/grpc/status"
 
 	"nines/adapters/existing/reconnect"
+	"nines/adapters/host"
 	"nines/bench"
 )
 
-// A delivery records whether a request has been given to a connection. The error of a call cannot tell: clientv3
+// A delivery records whether, and where, a request has been given to a connection. The error of a call cannot tell: clientv3
 // replaces it after a timeout, and a failed attempt to connect can have any text.
 type delivery struct {
-	sent  bool
+	peer  net.Addr  // of the last connection that got it, or nil
 	outer *delivery // that of the operation to which this request belongs, or nil
 }
 
@@ -35,10 +37,20 @@ func trackDelivery(ctx context.Context) (context.Context, *delivery) {
 
 // rejectIfUnsent marks the error of a request that was never sent.
 func (d *delivery) rejectIfUnsent(err error) error {
-	if err == nil || d.sent || errors.Is(err, bench.ErrRejected) {
+	if err == nil || d.peer != nil || errors.Is(err, bench.ErrRejected) {
 		return err
 	}
 	return fmt.Errorf("%w: %w", err, bench.ErrRejected)
+}
+
+// node returns the name of the node that got the request last, or "" if there is none, or a tunnel hides it.
+func (d *delivery) node(all []host.Place) string {
+	for _, p := range all {
+		if d.peer != nil && d.peer.String() == p.ClientAt(ClientPort) {
+			return p.Name
+		}
+	}
+	return ""
 }
 
 // invoke makes a call, and reports whether it had a connection. gRPC names the peer only then.
@@ -48,7 +60,7 @@ func invoke(ctx context.Context, method string, req, reply any, cc *grpc.ClientC
 	sent = reached.Addr != nil
 	_, isLogin := req.(*etcdserverpb.AuthenticateRequest)
 	for d, _ := ctx.Value(deliveryKey{}).(*delivery); d != nil && sent && !isLogin; d = d.outer {
-		d.sent = true
+		d.peer = reached.Addr
 	}
 	return sent, err
 }

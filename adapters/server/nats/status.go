@@ -47,7 +47,7 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 	}
 	leader, term := s.reigns.Says(at.Name, leads == at.Name)
 	if leads != "" {
-		out.Leader, out.Term = leader, term
+		out.Leader, out.Term, out.LeaderInferred = leader, term, leader != leads
 	}
 	return out, nil
 }

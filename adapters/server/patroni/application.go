@@ -34,7 +34,7 @@ func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (ben
 	if err != nil {
 		return nil, err
 	}
-	a := &application{table: database.Table{Name: Table, Prefix: w.Keys}, isolation: s.Isolation, nodes: w.Nodes, wait: s.Wait}
+	a := &application{table: database.Table{Name: Table, Prefix: w.Keys}, isolation: s.Isolation, wait: s.Wait}
 	a.pool, err = pool(to, s.Pool, func(ctx context.Context, c *pgx.Conn) error { return recordNode(ctx, c, all) })
 	if err != nil {
 		return nil, fmt.Errorf("client on the route %s: %w", s.Route, err)
@@ -151,19 +151,17 @@ type application struct {
 	isolation pgpool.Isolation
 	pool      *pgxpool.Pool
 	wait      time.Duration // the timeout for acquiring a connection; 0 for the operation's own
-	nodes     []string
 }
 
-// Dial implements [bench.Dialer]. The node name comes from the load's balancing policy, but the route
-// determines the node that serves.
-func (a *application) Dial(_ context.Context, name string, _ uint64) (bench.Client, error) {
-	return &appSession{application: a, node: slices.Index(a.nodes, name)}, nil
+// Dial implements [bench.Dialer]. It ignores the node name, because the route determines the node that serves.
+func (a *application) Dial(_ context.Context, _ string, _ uint64) (bench.Client, error) {
+	return &appSession{application: a}, nil
 }
 
 // appSession is a session of the application. It implements [bench.Router].
 type appSession struct {
 	*application
-	node int // the node of the last connection; initially the policy's choice
+	node int // the node of the last operation's connection, or -1
 }
 
 // Close implements [bench.Client]. The application's connections stay open.
@@ -174,12 +172,13 @@ func (r *appSession) Route() bench.Route { return bench.Route{Node: r.node, Trie
 
 // Do implements [bench.Client].
 func (r *appSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) {
+	r.node = -1
 	c, err := r.acquire(ctx)
 	if err != nil {
 		return bench.Reply{}, database.Rejected(err) // without a connection, the request was never sent
 	}
 	defer c.Release()
-	if node, ok := c.Conn().PgConn().CustomData()[nodeKey].(int); ok && node >= 0 {
+	if node, ok := c.Conn().PgConn().CustomData()[nodeKey].(int); ok {
 		r.node = node
 	}
 	return pgpool.Do(ctx, c.Conn(), r.table, r.isolation, op)

@@ -121,13 +121,14 @@ func (a *application) Dial(context.Context, string, uint64) (bench.Client, error
 		calls: &a.server.calls, wait: a.server.Wait, keys: a.world.Keys,
 		client: func(context.Context) (*goredis.Client, error) { return a.client, nil },
 	}
-	return &appSession{s, a}, nil
+	return &appSession{session: s, app: a}, nil
 }
 
 // appSession is a session of the application. It implements [bench.Router].
 type appSession struct {
 	*session
-	app *application
+	app  *application
+	node int // the node that served the last operation, or -1
 }
 
 // Do implements [bench.Client]. The library never resends a [write], so Do retries one that Redis has
@@ -136,6 +137,10 @@ func (r *appSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) 
 	o := r.app.client.Options()
 	for retries := 0; ; retries++ {
 		reply, err := r.session.Do(ctx, op)
+		r.node = -1 // the library does not say where a request failed, and may have tried several nodes
+		if err == nil {
+			r.node = int(r.app.master.Load())
+		}
 		if op.Kind == bench.Read || !isRefusal(err) || retries == o.MaxRetries {
 			return reply, err
 		}
@@ -146,6 +151,4 @@ func (r *appSession) Do(ctx context.Context, op *bench.Op) (bench.Reply, error) 
 }
 
 // Route implements [bench.Router].
-func (r *appSession) Route() bench.Route {
-	return bench.Route{Node: int(r.app.master.Load()), Tries: 1}
-}
+func (r *appSession) Route() bench.Route { return bench.Route{Node: r.node, Tries: 1} }

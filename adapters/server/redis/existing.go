@@ -165,7 +165,7 @@ func (s *There) Status(ctx context.Context, at host.Place) (bench.Status, error)
 		return bench.Status{}, err
 	}
 	leader, term := s.reigns.Says(at.Name, leads)
-	return bench.Status{Up: true, Leader: leader, Term: term}, nil
+	return bench.Status{Up: true, Leader: leader, Term: term, LeaderInferred: !leads}, nil
 }
 
 // A poll is the result of the latest status requests to a node.

@@ -66,7 +66,15 @@ func TestApplicationRetries(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, err = livetest.Once(t, front)("n1", bench.Op{Kind: bench.Write, Arg: 7})
+			app, err := front.Dial(t.Context(), "n1", 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer app.Close()
+			_, err = livetest.Through(t, app)("n1", bench.Op{Kind: bench.Write, Arg: 7})
+			if node := app.(bench.Router).Route().Node; (node >= 0) != (err == nil) {
+				t.Errorf("%v at node %d, want a node only for a success", err, node)
+			}
 			if got := bench.OutcomeOf(err); got != test.want || writes.Load() != test.writes {
 				t.Errorf("got %v (%v) after %d writes, want %v after %d", got, err, writes.Load(), test.want, test.writes)
 			}

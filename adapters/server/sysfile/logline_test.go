@@ -16,7 +16,8 @@ func TestLeaderFromTheLog(t *testing.T) {
 	s := &Server{file: f, nodes: map[string]*node{"n1": {place: host.Place{Name: "n1"}}, "n2": {place: host.Place{Name: "n2"}}}}
 	want := func(when, node, leader string, term uint64) {
 		t.Helper()
-		if got, _ := s.leaderStatus(t.Context(), check, s.nodes[node]); got.Leader != leader || got.Term != term || got.LeaderUnanswered {
+		got, _ := s.leaderStatus(t.Context(), check, s.nodes[node])
+		if got.Leader != leader || got.Term != term || got.LeaderUnanswered || got.LeaderInferred != (leader != node) {
 			t.Errorf("%s: %s reports %+v, want %q in term %d", when, node, got, leader, term)
 		}
 	}

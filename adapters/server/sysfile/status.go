@@ -92,7 +92,8 @@ func (s *Server) leaderStatus(ctx context.Context, check *probe, n *node) (bench
 		s.leaders.recordTimeout(n.place.Name, v.err)
 	}
 	leader, term := s.leaders.accordingTo(n.place.Name, check.Address == nil)
-	return bench.Status{Leader: leader, Term: term, LeaderUnanswered: v.unanswered}, s.denial(check, v.err)
+	inferred := check.Address == nil && leader != n.place.Name
+	return bench.Status{Leader: leader, Term: term, LeaderUnanswered: v.unanswered, LeaderInferred: inferred}, s.denial(check, v.err)
 }
 
 func (s *Server) checkHealth(ctx context.Context, n *node) error {

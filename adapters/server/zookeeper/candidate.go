@@ -25,6 +25,12 @@ import (
 // creates an ephemeral sequential znode, and watches the one before its own.
 func (s *Server) NewCandidate(all []host.Place, keys string, set election.Settings) (election.Candidate, error) {
 	c := &candidate{server: s, parent: parentPath(keys), lease: set.Lease, nodes: map[string]string{}, changed: make(chan struct{}, 1)}
+	// The Java client, from 3.9.3 on, gives up a session after 4/3 of its timeout without a byte from any server
+	// (expirationTimeout in ClientCnxn). The Go library would wait for a server to say so.
+	var expire context.CancelFunc
+	c.inContact, expire = context.WithCancel(context.Background())
+	c.silence = time.AfterFunc(set.Lease*4/3, expire)
+	heard := func() { c.silence.Reset(set.Lease * 4 / 3) }
 	var addresses []string
 	for _, p := range all {
 		addresses = append(addresses, p.ClientAt(Port))
@@ -37,7 +43,7 @@ func (s *Server) NewCandidate(all []host.Place, keys string, set election.Settin
 		}
 		// As in the Java client, each server gets its part of the session timeout to respond.
 		limited := &handshakeConn{Conn: raw, timeout: set.Lease / time.Duration(len(all))}
-		return &grantReader{Conn: limited, granted: &c.granted}, nil
+		return &grantReader{Conn: limited, granted: &c.granted, heard: heard}, nil
 	}
 	conn, events, err := zk.Connect(addresses, set.Lease, zk.WithLogger(discardLogger{}), zk.WithDialer(dial))
 	if err != nil {
@@ -65,6 +71,9 @@ type candidate struct {
 	changed chan struct{}
 	granted atomic.Int64 // the session timeout, as a time.Duration
 
+	inContact context.Context // done once silence has fired
+	silence   *time.Timer
+
 	session int64  // the library replaces a session that has expired, so the first one is kept here
 	claim   string // the znode that won the election
 }
@@ -73,6 +82,9 @@ type candidate struct {
 func (c *candidate) directory() string { return c.parent + "-election" }
 
 func (c *candidate) Campaign(ctx context.Context) (token uint64, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(c.inContact, cancel)()
 	if err := c.awaitSession(ctx); err != nil {
 		return 0, err
 	}
@@ -99,7 +111,7 @@ func (c *candidate) awaitSession(ctx context.Context) error {
 		select {
 		case <-c.changed:
 		case <-ctx.Done():
-			return context.Cause(ctx)
+			return errors.New("no server granted a session")
 		}
 	}
 	c.session = c.conn.SessionID()
@@ -128,7 +140,7 @@ func (c *candidate) position() (position, error) {
 	} else if err != nil {
 		return position{}, err
 	}
-	slices.SortFunc(queue, func(a, b string) int { return cmp.Compare(a[len(prefix):], b[len(prefix):]) })
+	queue = inOrder(queue)
 	switch own := slices.IndexFunc(queue, func(name string) bool { return strings.HasPrefix(name, prefix) }); own {
 	case -1:
 		_, err = c.conn.Create(c.directory()+"/"+prefix, nil, zk.FlagEphemeralSequential, anyone)
@@ -149,11 +161,19 @@ func (c *candidate) position() (position, error) {
 	}
 }
 
-// State is Suspended while there is no connection, because only a server can say that the session has expired.
+// inOrder returns the znodes of candidates by their sequence numbers. It leaves out those that another client created.
+func inOrder(children []string) []string {
+	const prefixSize, sequenceSize = 17, 10
+	queue := slices.DeleteFunc(children, func(name string) bool { return len(name) != prefixSize+sequenceSize })
+	slices.SortFunc(queue, func(a, b string) int { return cmp.Compare(a[prefixSize:], b[prefixSize:]) })
+	return queue
+}
+
+// State is Suspended while there is no connection, until the session has expired or has been given up.
 func (c *candidate) State() election.State {
 	connected := c.conn.State() == zk.StateHasSession
 	switch {
-	case c.conn.SessionID() != c.session:
+	case c.conn.SessionID() != c.session || c.inContact.Err() != nil:
 		return election.Lost
 	case !connected:
 		return election.Suspended
@@ -165,9 +185,20 @@ func (c *candidate) Changed() <-chan struct{} { return c.changed }
 
 func (c *candidate) Write(ctx context.Context, op *bench.Op) (election.Written, error) {
 	path, value := keyPath(c.parent, op.Key), stored.Value(op.Arg, op.Size)
-	node := c.nodes[c.conn.Server()]
+	node := c.connectedTo()
 	revision, err := callWithContext(ctx, &c.server.calls, func() (uint64, error) { return c.guardedSet(ctx, path, value) })
+	if c.connectedTo() != node { // the library keeps an unsent request for the next server, so either may have got it
+		node = ""
+	}
 	return election.Written{Revision: revision, Node: node}, err
+}
+
+// connectedTo returns the node that has the session, or "" while the library looks for one.
+func (c *candidate) connectedTo() string {
+	if c.conn.State() != zk.StateHasSession {
+		return ""
+	}
+	return c.nodes[c.conn.Server()]
 }
 
 // guardedSet writes a znode in a transaction that first checks the claim. It creates the znode if necessary.
@@ -197,18 +228,25 @@ func (c *candidate) guardedSet(ctx context.Context, path string, value []byte) (
 	}
 }
 
-func (c *candidate) Close() { c.conn.Close() }
+func (c *candidate) Close() {
+	c.conn.Close()
+	c.silence.Stop()
+}
 
 // A grantReader reads the session timeout from the server's first message, because the library does not expose it.
 type grantReader struct {
 	net.Conn
 	granted *atomic.Int64
 	head    []byte
+	heard   func() // called after each read of any data
 }
 
 func (r *grantReader) Read(b []byte) (int, error) {
 	const timeoutAt, headSize = 8, 12 // after the length and the protocol version
 	n, err := r.Conn.Read(b)
+	if n > 0 {
+		r.heard()
+	}
 	if len(r.head) == headSize {
 		return n, err
 	}

@@ -46,6 +46,7 @@ func (s *Server) Status(ctx context.Context, at host.Place) (bench.Status, error
 		return out, nil
 	}
 	out.Leader, out.Term = s.leaderAccordingTo(at.Name, mode, id>>32)
+	out.LeaderInferred = out.Leader == "" // a node that serves has a leader, but does not name it
 	if mode != "leader" {
 		// A follower serves only after it has synchronized with the leader. Until the first write of the epoch, it
 		// still has the Zxid of an earlier one, whereas the leader has the first of the new one.

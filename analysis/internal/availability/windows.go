@@ -194,18 +194,20 @@ func (t *trial) shares() []Share {
 		}
 		out = append(out, s)
 	}
+	byNode := func(ops record.Ops, phase string) {
+		for n, node := range t.AddressedNodes() {
+			add(Share{Node: node, Phase: phase}, ops, func(s *bench.Sample) bool { return t.SentTo(s, n) })
+		}
+		// Without these, the nodes would seem to have served every request while none could be reached.
+		add(Share{Node: bench.UnknownNode, Phase: phase}, ops, func(s *bench.Sample) bool { return t.SentTo(s, bench.NoNode) })
+	}
 	for kind := bench.Read; kind <= bench.Transact; kind++ {
 		add(Share{Kind: kind.String()}, t.Counted, func(s *bench.Sample) bool { return s.Kind == kind })
 	}
-	for n, node := range t.AddressedNodes() {
-		add(Share{Node: node}, t.Counted, func(s *bench.Sample) bool { return t.SentTo(s, n) })
-	}
+	byNode(t.Counted, "")
 	for _, f := range t.Spans {
-		phase := fmt.Sprintf("during %d %s", f.Index+1, f.Fault)
 		active := t.ActivePeriod(f)
-		for n, node := range t.AddressedNodes() {
-			add(Share{Node: node, Phase: phase}, t.DueIn(active.From, active.To), func(s *bench.Sample) bool { return t.SentTo(s, n) })
-		}
+		byNode(t.DueIn(active.From, active.To), fmt.Sprintf("during %d %s", f.Index+1, f.Fault))
 	}
 	return out
 }

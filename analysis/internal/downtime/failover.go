@@ -136,16 +136,26 @@ func isNewLeader(f record.Span, l *record.Leadership) func(bench.Event) bool {
 // isLeaderLoss matches the events of nodes that stop following the old leader. It ignores nodes that the
 // fault hit or that were killed, because their events reflect the fault or their restart. If the fault
 // hit every node, it ignores only the leader and killed nodes.
+//
+// Only a node that has itself reported whom it follows can be seen to stop. One that reports only its own role may
+// have noticed the loss at any time before its election.
 func isLeaderLoss(f record.Span, l *record.Leadership) func(bench.Event) bool {
 	old := l.LeaderBefore(f.Start)
 	all := !slices.ContainsFunc(l.Nodes, func(n string) bool { return !slices.Contains(f.Nodes, n) })
 	ended := map[string]time.Duration{}
+	namesLeader := map[string]bool{}
 	for _, e := range l.Events {
+		if e.Kind == bench.EventFollows && !e.Inferred {
+			namesLeader[e.Node] = true
+		}
 		if at, ok := ended[e.Node]; e.Kind == bench.EventKilled && e.At >= f.Start && (!ok || e.At < at) {
 			ended[e.Node] = e.At
 		}
 	}
 	return func(e bench.Event) bool {
+		if e.Inferred || !namesLeader[e.Node] {
+			return false
+		}
 		at, down := ended[e.Node]
 		if e.Node == old.Node || !all && slices.Contains(f.Nodes, e.Node) || down && e.At >= at {
 			return false

@@ -1,6 +1,7 @@
 package downtime
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -131,6 +132,33 @@ func TestDetect(t *testing.T) {
 		e := analyze(record.Input{Facts: recordtest.Facts(10 * time.Second), Events: c.events, Faults: []bench.Interval{fault(1000), fault(3000)}}).Episodes
 		if !recordtest.Same(e[0].Detect, c.want[0]) || !recordtest.Same(e[1].Detect, c.want[1]) {
 			t.Errorf("%s: %v and %v, want %v", c.name, e[0].Detect, e[1].Detect, c.want)
+		}
+	}
+}
+
+// The leader's crash is seen at 4.1 s. Only a node's own word shows that it has noticed.
+func TestDetectionIsNotInferred(t *testing.T) {
+	inferred := bench.Event{At: 4100 * msec, Node: "n3", Kind: bench.EventNoLeader, Inferred: true}
+	own := bench.Event{At: 5000 * msec, Node: "n3", Kind: bench.EventNoLeader}
+	elected := bench.Event{At: 5100 * msec, Node: "n2", Kind: bench.EventLeader, Term: 2}
+	isFollows := func(e bench.Event) bool { return e.Kind == bench.EventFollows }
+
+	onlyRoles := recordtest.LeaderFailure(inferred, elected)
+	for i, e := range onlyRoles.Events {
+		onlyRoles.Events[i].Inferred = e.Inferred || isFollows(e)
+	}
+	onlyElections := recordtest.LeaderFailure(elected)
+	onlyElections.Events = slices.DeleteFunc(onlyElections.Events, isFollows)
+	for name, c := range map[string]struct {
+		in   record.Input
+		want number.MS
+	}{
+		"nodes report only their own role": {onlyRoles, number.NaN()},
+		"nodes report only their election": {onlyElections, number.NaN()},
+		"a node confirms the loss later":   {recordtest.LeaderFailure(inferred, own, elected), 1000},
+	} {
+		if e := analyze(c.in).Episodes[0]; !recordtest.Same(e.Failover.Noticed, c.want) || e.Detect != 1100 {
+			t.Errorf("%s: noticed after %v and elected after %v, want %v and 1100", name, e.Failover.Noticed, e.Detect, c.want)
 		}
 	}
 }

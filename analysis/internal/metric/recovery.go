@@ -62,7 +62,7 @@ func failoverPhases() []Metric {
 	}
 	return []Metric{
 		{ID: LeaderLossDetected, Unit: Milliseconds, Group: flaws.Duration, Requires: Leader | SeveralNodes, Missing: NotObserved,
-			Definition: "time from injection until a node that the fault did not hit stopped following the leader",
+			Definition: "time from injection until a node that the fault did not hit stopped following the leader; n/a if nodes report only their own role",
 			Episode:    phase(func(f *downtime.Failover) Sample { return Of(f.Noticed) })},
 		{ID: NewLeader, Label: "new leader after", Unit: Milliseconds, Group: flaws.Duration, Requires: Leader | SeveralNodes, Missing: NotObserved,
 			Definition: "time from injection until another node was elected leader",

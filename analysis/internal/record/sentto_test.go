@@ -25,3 +25,22 @@ func TestWriteWithoutHolderGoesToNoNode(t *testing.T) {
 		}
 	}
 }
+
+func TestRequestOnARouteMayHaveNoNode(t *testing.T) {
+	for name, c := range map[string]struct {
+		route  string
+		sample bench.Sample
+		want   int
+	}{
+		"failed at a known node":  {"hosts", bench.Sample{Outcome: bench.Unknown}, 0},
+		"failed somewhere":        {"hosts", bench.Sample{Outcome: bench.Unknown, Node: bench.NoNode}, bench.NoNode},
+		"dropped":                 {"hosts", bench.Sample{Outcome: bench.Dropped}, bench.NoNode},
+		"dropped without a route": {"", bench.Sample{Outcome: bench.Dropped}, 0},
+	} {
+		trial := New(Input{Facts: results.Facts{Route: c.route, Nodes: []string{"n1"}}})
+		c.sample.Class = bench.Main
+		if !trial.SentTo(&c.sample, c.want) || trial.SentToAny(&c.sample, trial.Facts.Nodes) != (c.want == 0) {
+			t.Errorf("%s: want the node %d", name, c.want)
+		}
+	}
+}

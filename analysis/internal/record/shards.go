@@ -28,14 +28,14 @@ func (t *Trial) AddressedNodes() []string {
 	return t.Facts.Nodes
 }
 
-// SentTo reports whether an operation was addressed to the node with an index.
+// SentTo reports whether an operation was addressed to the node with an index, which may be [bench.NoNode].
 func (t *Trial) SentTo(s *bench.Sample, node int) bool {
-	return int(s.Node) == node && !t.Kind().LackedHolder(s)
+	return int(t.Kind().NodeOf(s)) == node
 }
 
 // SentToAny reports whether an operation was addressed to one of the named nodes.
 func (t *Trial) SentToAny(s *bench.Sample, names []string) bool {
-	return slices.Contains(names, t.NodeName(s.Node)) && !t.Kind().LackedHolder(s)
+	return slices.Contains(names, t.NodeName(t.Kind().NodeOf(s)))
 }
 
 // routed stands for the node of a routed request.

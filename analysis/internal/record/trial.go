@@ -7,7 +7,6 @@ package record
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	"nines/bench"
@@ -132,8 +131,5 @@ func (t *Trial) NodeName(n uint16) string {
 	if t.Facts.Routed {
 		return routed
 	}
-	if int(n) < len(t.Facts.Nodes) {
-		return t.Facts.Nodes[n]
-	}
-	return "n" + strconv.Itoa(int(n))
+	return bench.NodeName(t.Facts.Nodes, n)
 }

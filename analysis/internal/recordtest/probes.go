@@ -100,7 +100,11 @@ func LeaderFailure(events ...bench.Event) record.Input {
 		}
 	}
 	in.Faults = []bench.Interval{{Fault: "f", Nodes: []string{"n1"}, Start: 4 * time.Second, HealFrom: 6 * time.Second, End: 6 * time.Second}}
-	in.Events = append([]bench.Event{{At: -time.Second, Node: "n1", Kind: bench.EventLeader, Term: 1}}, events...)
+	in.Events = []bench.Event{{At: -time.Second, Node: "n1", Kind: bench.EventLeader, Term: 1}}
+	for _, node := range in.Facts.Nodes[1:] {
+		in.Events = append(in.Events, bench.Event{At: -time.Second, Node: node, Kind: bench.EventFollows, Detail: "n1", Term: 1})
+	}
+	in.Events = append(in.Events, events...)
 	return in
 }
 

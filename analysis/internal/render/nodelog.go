@@ -101,7 +101,7 @@ func logEvents(record *results.Record, o loggedOutage) *logSelection {
 	}
 	shown := []bench.EventKind{bench.EventLeader, bench.EventNoLeader, bench.EventKilled, bench.EventRestarted, bench.EventFailed, bench.EventVersion}
 	for i := range record.Events {
-		if e := &record.Events[i]; slices.Contains(shown, e.Kind) && s.covers(e.At) {
+		if e := &record.Events[i]; slices.Contains(shown, e.Kind) && !e.Inferred && s.covers(e.At) {
 			s.add(logEntry{At: e.At, Node: e.Node, Event: e})
 		}
 	}

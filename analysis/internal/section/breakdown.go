@@ -10,6 +10,7 @@ import (
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
+	"nines/bench"
 	"nines/internal/humanize"
 	"nines/results/measure/faultexpr"
 )
@@ -134,6 +135,11 @@ func byNodeDuringFaults(r *Report) Table {
 	for _, trial := range r.Run.Trials {
 		for _, n := range trial.Facts.Nodes {
 			nodes = appendNew(nodes, n)
+		}
+	}
+	for _, s := range r.Run.Cells {
+		if slices.ContainsFunc(subsetsOf(s), func(p requestSubset) bool { return p.node == bench.UnknownNode && p.phase != "" }) {
+			nodes = appendNew(nodes, bench.UnknownNode)
 		}
 	}
 	for _, n := range nodes {

@@ -43,5 +43,5 @@ func (l *labelEvents) filter(at time.Time, e bench.Event) {
 }
 
 func (l *labelEvents) follow(at time.Time) {
-	l.report(at, bench.Event{Node: l.endpoint, Kind: bench.EventFollows, Detail: l.leader, Term: l.term})
+	l.report(at, bench.Event{Node: l.endpoint, Kind: bench.EventFollows, Detail: l.leader, Term: l.term, Inferred: true})
 }

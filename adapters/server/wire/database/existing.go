@@ -97,7 +97,7 @@ func (s *Existing) Status(ctx context.Context, at host.Place) (bench.Status, err
 	if leader == "" {
 		leader, term = s.reigns.Says(at.Name, role.Writable)
 	}
-	return bench.Status{Up: true, Leader: leader, Term: term}, nil
+	return bench.Status{Up: true, Leader: leader, Term: term, LeaderInferred: leader != at.Name}, nil
 }
 
 // A nominalLeader is the node that is reported as the leader if several accept writes by design. A trial
