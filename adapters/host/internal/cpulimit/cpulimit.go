@@ -29,8 +29,8 @@ type Group interface {
 	PIDs() []int
 	// Stop stops the processes that the last call of Used saw, unless it has stopped them already.
 	Stop()
-	// Continue undoes Stop.
-	Continue()
+	// Continue undoes Stop. It returns the CPU time that it took to wake the threads.
+	Continue() time.Duration
 	Close()
 }
 
@@ -267,14 +267,15 @@ func (l *Limiter) enforce() {
 		l.useSignals()
 	}
 	l.refill(lowest)
-	if l.stopped != (l.credit <= 0) {
-		l.wakeups.signaled()
-	}
+	wasStopped := l.stopped
 	if l.stopped = l.credit <= 0; l.stopped {
 		l.stoppedAt = l.updated
 		l.group.Stop()
-	} else {
-		l.group.Continue()
+		if !wasStopped {
+			l.wakeups.stopped()
+		}
+	} else if wasStopped {
+		l.wakeups.continued(l.group.Continue())
 	}
 }
 

@@ -72,14 +72,19 @@ func (g *threads) Stop() {
 	if g.advance(); !g.stopped {
 		g.stopped, g.stoppedAt = true, time.Now()
 		g.signal(0.9)
+		g.woken += g.waking()
 	}
 }
 
-func (g *threads) Continue() {
+// waking is what the sender of a SIGCONT, and the thread that takes a SIGSTOP, spend on waking the others.
+func (g *threads) waking() time.Duration { return g.wakeCost / 4 * time.Duration(g.sleepers) }
+
+func (g *threads) Continue() time.Duration {
 	if g.advance(); g.stopped {
 		g.stopped, g.longestStop = false, max(g.longestStop, time.Since(g.stoppedAt))
 		g.signal(1.1)
 	}
+	return g.waking()
 }
 
 func (g *threads) Close() { g.closed = true }

@@ -24,6 +24,9 @@ type wakeups struct {
 	signals int                   // sent since then
 	free    time.Duration         // CPU time that the group may still use without a charge
 	waived  time.Duration         // CPU time since then that was not charged, less a refund that was still due
+
+	waking   time.Duration // what it takes one thread to wake all others
+	passedOn time.Duration // what the group has spent on that since the last measurement
 }
 
 // A thread is what the scheduler has counted for a thread.
@@ -36,7 +39,19 @@ type thread struct {
 // longestWakeup is several times what a wakeup costs. A thread that runs longer does work of its own.
 const longestWakeup = 50 * time.Microsecond
 
-// signaled notes that the group was stopped or continued.
+// continued notes a SIGCONT, and what it cost this process to wake the threads.
+func (w *wakeups) continued(waking time.Duration) {
+	w.waking = waking
+	w.signaled()
+}
+
+// stopped notes a SIGSTOP. The thread that takes it wakes all others, as the sender of a SIGCONT does. That cost is
+// hidden among the thread's own work, so the last SIGCONT stands in for it.
+func (w *wakeups) stopped() {
+	w.free, w.passedOn = w.free+w.waking, w.passedOn+w.waking
+	w.signaled()
+}
+
 func (w *wakeups) signaled() {
 	w.signals++
 	w.free += w.each * time.Duration(len(w.threads))
@@ -82,8 +97,9 @@ func (w *wakeups) measure() time.Duration {
 		}
 		w.each = sum / time.Duration(max(1, typical))
 	}
-	w.threads, w.signals = threads, 0
-	return w.each * time.Duration(wakes)
+	cost := w.each*time.Duration(wakes) + w.passedOn
+	w.threads, w.signals, w.passedOn = threads, 0, 0
+	return cost
 }
 
 // readThreads returns the threads of processes, except those that exit meanwhile.

@@ -9,6 +9,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"runtime"
 	"slices"
 	"strconv"
 	"time"
@@ -209,10 +210,20 @@ func (g *cpuGroup) Stop() {
 }
 
 // Continue implements [cpulimit.Group].
-func (g *cpuGroup) Continue() {
+func (g *cpuGroup) Continue() time.Duration {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	before := threadCPU()
 	for _, m := range slices.Backward(g.members) {
 		g.resume(m)
 	}
+	return threadCPU() - before
+}
+
+func threadCPU() time.Duration {
+	var t unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &t) // every thread has this clock
+	return time.Duration(t.Nano())
 }
 
 func (g *cpuGroup) resume(m *member) {
