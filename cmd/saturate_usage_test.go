@@ -20,7 +20,7 @@ func TestSaturateRefuses(t *testing.T) {
 		"--time-limit soon",
 		"--slo-p99 soon",
 		"--systems paxso",
-		"--set load.deadline=2h --set x=1",
+		"--set load.deadline=2h --set load.abandon=10s --set x=1",
 		"--set faults=[{at:1s,for:1s,fault:x}]",
 	} {
 		wantUsageError(t, messages, strings.Fields("saturate "+args)...)

@@ -87,7 +87,7 @@ func (m Metric) growingAtHealing() func(*Episode) bool {
 		return func(e *Episode) bool {
 			return partialOutage(e.Trial, float64(e.Start), float64(min(e.Healed(), e.Until))).censored
 		}
-	case Recovery, GoodputShortfall:
+	case Recovery:
 		return func(e *Episode) bool { return e.Start+e.Back95 > e.Healed()-e.Trial.BinMS }
 	case InDoubtMax, InDoubtTotal, LockedKeys:
 		return func(e *Episode) bool { return e.InDoubt.Max >= e.Healed()-e.Start }

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -65,8 +66,27 @@ func wrapCell(s string, width int) (lines []string) {
 }
 
 // table lays out a table without border lines. If it is too wide, headings wrap first, and then text.
-// The columns that still do not fit continue in a further block, which repeats the key columns.
-func (t Terminal) table(table *section.Table, g Grid, notes []string) (lines []string) {
+// The columns that still do not fit continue in a further block, which repeats the key columns, unless the brief
+// texts of cells avoid that.
+func (t Terminal) table(table *section.Table, g Grid, notes []string) []string {
+	full, blocks := t.tableInBlocks(table, g, notes)
+	if blocks == 1 {
+		return full
+	}
+	g.Rows = slices.Clone(g.Rows)
+	for r := range g.Rows {
+		g.Rows[r] = slices.Clone(g.Rows[r])
+		for i, c := range g.Rows[r] {
+			g.Rows[r][i].Main = cmp.Or(c.Brief, c.Main)
+		}
+	}
+	if brief, fewer := t.tableInBlocks(table, g, notes); fewer < blocks {
+		return brief
+	}
+	return full
+}
+
+func (t Terminal) tableInBlocks(table *section.Table, g Grid, notes []string) (lines []string, blocks int) {
 	if table.Title != "" {
 		lines = t.paragraph(table.Title)
 	}
@@ -83,7 +103,7 @@ func (t Terminal) table(table *section.Table, g Grid, notes []string) (lines []s
 		split = foldEvenly
 	}
 	for i, block := range split(columns, keys, room) {
-		if i > 0 {
+		if blocks++; i > 0 {
 			lines = append(lines, "")
 		}
 		shrink(block, room)
@@ -112,7 +132,7 @@ func (t Terminal) table(table *section.Table, g Grid, notes []string) (lines []s
 		}
 		lines = append(lines, t.paragraph(n)...)
 	}
-	return lines
+	return lines, blocks
 }
 
 func hasText(columns []layoutColumn, row int) bool {

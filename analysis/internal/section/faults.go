@@ -65,7 +65,7 @@ func recoveryCell(in view.Injections, downtime metric.Metric) Cell {
 	case 0:
 		return text("")
 	case all:
-		return Cell{Text: "did not recover by itself", Severity: view.Warning}
+		return Cell{Text: "did not recover by itself", Brief: "not by itself", Severity: view.Warning}
 	default:
 		return Cell{Text: fmt.Sprintf("%d of %d did not recover by itself", down, all), Severity: view.Warning}
 	}

@@ -69,6 +69,7 @@ type Cell struct {
 	Heat       *Heat // set in the table of faults by systems
 
 	Text     string
+	Brief    string      // replaces Text where a terminal would otherwise have to split the table
 	Status   view.Status // status of the results that the text describes
 	Severity view.Severity
 	System   string // for a system's name: its label without matrix settings

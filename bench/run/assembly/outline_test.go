@@ -119,6 +119,9 @@ func wantDecidedOrRefused(t *testing.T, all []threshold.Threshold, planned []thr
 		if strings.HasPrefix(got.Detail, "∞ against ∞") { // no plan can tell that requests will fail on both sides
 			continue
 		}
+		if strings.Contains(got.Detail, "did not end by itself") { // nor that a system will need the healing
+			continue
+		}
 		if decided := got.Status != threshold.Inconclusive; decided == (refusal != nil) {
 			t.Errorf("%v: %+v; refusal: %v", bound, got, refusal)
 			return

@@ -21,6 +21,8 @@ func (m *Meter) divide(p pause) (parts []pause) {
 	start := p.From + m.Step // of the gap
 	earliest := start        // to which it may be moved
 	others := m.Others(p.sentFrom(), p.To+p.delay)
+	// A time without probes stays unobserved, as the other metrics of that time assume.
+	others = slices.DeleteFunc(others, func(o Probe) bool { return Intersects(m.blind.Unobserved, Outage{From: o.Sent, To: o.Done}) })
 	slices.SortFunc(others, func(a, b Probe) int { return cmp.Compare(a.Done, b.Done) })
 	for _, other := range others {
 		at := other.Done - p.delay
