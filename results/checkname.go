@@ -43,6 +43,7 @@ func flaws() map[string]string {
 		"enough operations":      "too few requests",
 		"episodes":               "fewer injections than planned",
 		"expected verdict":       "unexpected verdict",
+		"exact quota":            "too many threads for the CPU quota",
 		"finished":               "trial ended early",
 		"gap threshold":          "long ordinary pauses",
 		"generator CPU":          "load generator overloaded",

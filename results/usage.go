@@ -27,6 +27,8 @@ type Servers struct {
 	Memory int64         `json:"memory"` // bytes, at the end of the measured period
 	// LimitedBy lists the mechanisms that enforced CPU quotas: "cgroup v1", "cgroup v2" or "signals".
 	LimitedBy []string `json:"limited_by,omitempty"`
+	// Inexact is the time, added over the nodes, in which signals cost more CPU time than the quota that they enforced.
+	Inexact time.Duration `json:"inexact_quota_ns,omitempty"`
 }
 
 // Noise is the contention for the machine's CPUs in the measured period.

@@ -144,6 +144,8 @@ type Usage struct {
 	LimitedBy []string
 	// Queued is the cumulative time in which a cgroup's quota kept runnable threads from a CPU.
 	Queued time.Duration
+	// Inexact is the cumulative time in which the signals that enforced a quota cost more CPU time than the quota.
+	Inexact time.Duration
 }
 
 // A Place is where one node runs.

@@ -29,6 +29,7 @@
 //     a CPU over 25% of the time.
 //   - server CPU: in a sandbox trial with faults, threads waited for a CPU over 60% of the time, which can prolong
 //     outages.
+//   - exact quota: for longer than the deadline, the signals that enforced a CPU quota cost more than the quota.
 //   - lag against response: the p99 of the send lag exceeds half the p99 of the response time.
 //   - deadline: the baseline had no outage, but its p99 exceeds the deadline. The checks of health then allow twice
 //     that p99.

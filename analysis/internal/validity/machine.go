@@ -94,6 +94,25 @@ func (t *trial) checkServerCPU(c *checklist) {
 	})
 }
 
+const gateQuota = "exact quota"
+
+// checkQuota fails if a node may have had much less CPU time than its quota, for longer than a request may take. That
+// can overload a server which a container's limit would not.
+func (t *trial) checkQuota(c *checklist) {
+	u := t.Facts.Usage
+	if u == nil || u.Servers == nil || u.Servers.Inexact <= t.Facts.Deadline {
+		return
+	}
+	saw := fmt.Sprintf("For %v, the signals that enforced a CPU quota cost more than the quota, because each wakes every thread of the server.", u.Servers.Inexact)
+	do := "Run nines in a writable cgroup, as with systemd-run --user --scope -p Delegate=yes, or raise the quota."
+	c.add(gate(gateQuota, false, saw, do), func(p *metricPeriod) []flaws.Impact {
+		if p.kind == beforeFaults && t.Facts.CPULimit == 0 {
+			return nil
+		}
+		return flaws.Unbounded(slices.Concat(flaws.WorkloadGroups(), flaws.OutageGroups())...)
+	})
+}
+
 // MaxOthersCPU is the fraction of the CPU time that other processes may use before it is reported.
 const MaxOthersCPU = 0.1
 

@@ -127,3 +127,15 @@ func TestCPULimitIsNoMachineNoise(t *testing.T) {
 	in.Facts.Usage.Machine.Others = in.Facts.Duration
 	wants(t, "busy", gateOf(t, analyze(in).Gates, GateNoise), warns)
 }
+
+func TestInexactQuotaInvalidatesDowntime(t *testing.T) {
+	for inexact, valid := range map[time.Duration]bool{0: true, 100 * msec: true, 3 * time.Second: false} {
+		in := recordtest.FailoverTrial(3 * time.Second)
+		in.Facts.Usage = &results.Usage{Cores: 2, Servers: &results.Servers{Inexact: inexact}}
+		s := analyze(in)
+		affected := slices.ContainsFunc(Affecting(&in.Facts, s.Gates, s.ByFault[0], flaws.Downtime, 3000), func(g *Gate) bool { return g.Name == gateQuota })
+		if s.Valid() != valid || affected == valid {
+			t.Errorf("inexact for %v: valid %t, and the downtime is affected: %t", inexact, s.Valid(), affected)
+		}
+	}
+}

@@ -69,6 +69,7 @@ func (t *trial) checkRecorded(c *checklist, late *lateness) {
 	}
 	t.checkShared(c)
 	t.checkServerCPU(c)
+	t.checkQuota(c)
 	if s.Gaps.Measured {
 		c.add(t.prober(s), late.probeLag)
 	}

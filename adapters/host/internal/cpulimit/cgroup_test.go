@@ -140,7 +140,7 @@ func TestCgroupGetsTheLowestQuota(t *testing.T) {
 			time.Sleep(time.Second)
 			u := high()
 			want("-1", "")
-			if by, queued := l.Usage(); u.Throttled != 5*Period || queued != u.Throttled || u.Mechanism != mechanism || by != mechanism || g.signals > 0 {
+			if by, queued, _ := l.Usage(); u.Throttled != 5*Period || queued != u.Throttled || u.Mechanism != mechanism || by != mechanism || g.signals > 0 {
 				t.Errorf("the usage is %+v, with %v queued in %s, and %d signals", u, queued, by, g.signals)
 			}
 		})

@@ -59,6 +59,7 @@ type Limiter struct {
 	cgroup    *cgroup       // nil if signals do
 	waivers   int           // see [Limiter.Waive]
 	queued    time.Duration // see [Limiter.Usage]
+	inexact   time.Duration // see [Limiter.Usage]
 
 	// The state of the enforcement by signals.
 	wakeups   wakeups
@@ -119,11 +120,12 @@ func (l *Limiter) Add(quota float64) (remove func() chaos.CPUUsage, err error) {
 func (l *Limiter) Close() { l.remove(func(*limit) bool { return true }) }
 
 // Usage returns what has enforced the quotas, or "" if there was none, and for how long a cgroup has held the group back.
-// Its threads are runnable in that time, so the kernel reports CPU pressure although the CPUs may be idle.
-func (l *Limiter) Usage() (mechanism string, queued time.Duration) {
+// Its threads are runnable in that time, so the kernel reports CPU pressure although the CPUs may be idle. inexact is
+// the time in which signals cost more than the quota.
+func (l *Limiter) Usage() (mechanism string, queued, inexact time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.mechanism, l.queued
+	return l.mechanism, l.queued, l.inexact
 }
 
 // Waive lifts the quota of a cgroup until end is called. A process needs CPU time even to obey SIGKILL or SIGSTOP.
@@ -236,7 +238,12 @@ func (l *Limiter) update() {
 		throttled = l.cgroup.throttled()
 		l.queued += throttled
 	} else if len(l.active) > 0 {
-		used = l.wakeups.charge(used, l.credit, l.stopped)
+		var cost time.Duration
+		// About a tenth of the cost cannot be told from work, such as the wait for the kernel's lock on the signals. That
+		// error matters once the cost exceeds the quota.
+		if used, cost = l.wakeups.charge(used, l.credit, l.stopped); cost > l.grant() {
+			l.inexact += Period
+		}
 		l.credit -= used
 		if l.stopped {
 			throttled = elapsed
@@ -301,9 +308,12 @@ func (l *Limiter) refill(lowest float64) {
 	if lowest != l.quota { // a new quota applies at once
 		l.quota, l.periodEnd = lowest, l.updated
 	}
-	grant := time.Duration(l.quota * float64(Period))
+	grant := l.grant()
 	for !l.periodEnd.After(l.updated) {
 		l.credit = min(l.credit+grant, grant)
 		l.periodEnd = l.periodEnd.Add(Period)
 	}
 }
+
+// grant is the CPU time of one period.
+func (l *Limiter) grant() time.Duration { return time.Duration(l.quota * float64(Period)) }

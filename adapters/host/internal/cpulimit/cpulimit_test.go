@@ -167,6 +167,10 @@ func TestSleepingThreadsAreFree(t *testing.T) {
 					u := remove()
 					wantCPUs(t, u, quota)
 					wantCPUs(t, chaos.CPUUsage{Used: g.total - before, Elapsed: u.Elapsed}, quota)
+					signals := wakeCost * time.Duration(sleepers) * 9 / 4 // in each period
+					if _, _, inexact := l.Usage(); (inexact > u.Elapsed/2) != (signals.Seconds() > quota*Period.Seconds()) {
+						t.Errorf("signals of %v per period made a quota of %v inexact for %v", signals, quota, inexact)
+					}
 					if g.longestStop >= 2*Period || g.signals > 2*int(u.Elapsed/Period)+2 || u.Mechanism != bySignals {
 						t.Errorf("%d sleepers at %v: stopped for up to %v by %d %s", sleepers, wakeCost, g.longestStop, g.signals, u.Mechanism)
 					}

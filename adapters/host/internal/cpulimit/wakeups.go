@@ -58,17 +58,19 @@ func (w *wakeups) signaled() {
 }
 
 // charge returns the part of used that counts against the quota. If earlier charges were too high, it is negative, down
-// to the credit of a stopped group, which thus stays stopped for the period.
-func (w *wakeups) charge(used, credit time.Duration, stopped bool) time.Duration {
+// to the credit of a stopped group, which thus stays stopped for the period. Once per stop, it also returns what the
+// signals have cost.
+func (w *wakeups) charge(used, credit time.Duration, stopped bool) (charged, cost time.Duration) {
 	if stopped && used == 0 && w.signals > 0 { // the stop is complete
-		owed := w.waived - w.measure()
-		charged := max(owed, credit)
+		cost = w.measure()
+		owed := w.waived - cost
+		charged = max(owed, credit)
 		w.free, w.waived = charged-owed, owed-charged // the rest of a refund is for later periods
-		return charged
+		return charged, cost
 	}
 	waived := min(used, w.free)
 	w.free, w.waived = w.free-waived, w.waived+waived
-	return used - waived
+	return used - waived, 0
 }
 
 // measure returns what the signals since its last call have cost.

@@ -63,8 +63,8 @@ func (n *Nodes) do(what, node string, do func(*namespace.Node) error) error {
 // command was killed by something other than [Nodes.Crash].
 func (n *Nodes) Usage(node string) (u host.Usage, err error) {
 	err = n.do("read the resource usage of", node, func(c *namespace.Node) (err error) {
-		if mechanism, queued := c.CPU.Usage(); mechanism != "" {
-			u.LimitedBy, u.Queued = []string{mechanism}, queued
+		if mechanism, queued, inexact := c.CPU.Usage(); mechanism != "" {
+			u.LimitedBy, u.Queued, u.Inexact = []string{mechanism}, queued, inexact
 		}
 		u.CPU, u.Memory, err = c.Usage()
 		return err
