@@ -25,7 +25,7 @@ func Disks() error { return errNotHere }
 type Door struct{}
 
 // Confine returns an error: a sandbox needs Linux.
-func (Door) Confine(*exec.Cmd, time.Duration) error { return errNotHere }
+func (Door) Confine(*exec.Cmd, time.Duration) (release func(), err error) { return nil, errNotHere }
 
 // Find returns an error: a sandbox needs Linux.
 func Find(context.Context) (Door, error) { return Door{}, errNotHere }
