@@ -234,7 +234,7 @@ func TestFullDisk(t *testing.T) {
 		kept  string // the trials that must be kept
 	}{
 		{"at once", page, nil, "manifest.json", ""},
-		{"start of a trial", manifest + page, []string{"--systems", "null"}, "manifest.json", ""},
+		{"start of a trial", manifest, []string{"--systems", "null"}, "manifest.json", ""},
 		{"samples", 2*manifest + page, []string{"--systems", "null", "--rate", "20000"}, "samples.parquet", ""},
 		{"nodes", 2*manifest + 140<<10, []string{"--systems", "null,single", "--set", "disk.kind=files", "--set", "workload.value_size=2000"},
 			"single-1", "null-1 done, single-1 planned"},

@@ -12,7 +12,7 @@ type correction func(change) bool
 // corrections lists the results that may differ from those of the last release. Keep each entry as narrow as its
 // reason. If users must act on it, give the step in docs/upgrading.md.
 func corrections() []correction {
-	untilHealed := regexp.MustCompile(`downtime|outage|gap_|availability|goodput_(recovery|shortfall)|first_write|^detect|in_doubt|locked_key`)
+	untilHealed := regexp.MustCompile(`downtime|outage|gap_|availability|goodput_recovery|first_write|^detect|in_doubt|locked_key`)
 	ofRequests := regexp.MustCompile(`^latency_|_rate$|_ratio$`)
 	return []correction{
 		// A replica that could not acknowledge counted as redundant, and a fault that set no replica back had a catch-up.
