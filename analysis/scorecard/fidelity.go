@@ -10,7 +10,7 @@ type Mismatch struct {
 // testbed/publish compares it with the published results.
 func Mismatches() []Mismatch {
 	return []Mismatch{
-		{"hashiraft", "loss(leader, 10%)", "had a shorter outage at 10% packet loss"},
+		{"etcdraft", "loss(leader, 10%)", "had a longer outage at 10% packet loss"},
 		{"hashiraft", "stop(leader)", "failed over as after a crash when its leader stopped"},
 	}
 }
