@@ -6,6 +6,8 @@ type FaultSignature struct {
 	Targets TargetPlace
 	Implied int // how many targets a trial records after those that are written
 	Effect  FaultEffect
+	// EndsByItself means that healing only waits for the fault to finish, as for a restart.
+	EndsByItself bool
 }
 
 // A TargetPlace says which arguments of a call are its targets.

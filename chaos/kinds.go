@@ -55,8 +55,10 @@ type kind struct {
 	class bench.FaultClass // what the analysis assumes about it; make golden copies it to package bench
 	// effect is what it does to its nodes, if that is not what [bench.FaultClass.Effect] concludes from class.
 	effect bench.FaultEffect
-	search Search // how nines explore generates it
-	group  string // set by inGroup
+	// endsByItself means that healing only waits for it. An outage that lasts until then was not cut short.
+	endsByItself bool
+	search       Search // how nines explore generates it
+	group        string // set by inGroup
 }
 
 // shape is the syntax of a kind's targets.

@@ -31,8 +31,9 @@ var memberKinds = []kind{
 		Params:  procedureParams,
 		options: replaceOptions,
 		check:   checkTwoRemain, inject: replaceNodes,
-		search: Search{Weight: 1, MinNodes: 3, Role: RoleMembership, Args: (*Draw).One},
-		effect: bench.EffectUnsteady,
+		search:       Search{Weight: 1, MinNodes: 3, Role: RoleMembership, Args: (*Draw).One},
+		effect:       bench.EffectUnsteady,
+		endsByItself: true,
 	},
 	{
 		Name: "add", Needs: CanMember, Usage: []string{"add(1)"}, Example: "add(1)",

@@ -30,21 +30,24 @@ const (
 var podKinds = []kind{
 	{
 		Name: string(Deleted), Needs: CanReplace, Usage: []string{"delete-pod(T)"}, Example: "delete-pod(leader)",
-		Does:   "Delete pods gracefully, when their disruption budgets allow it. Healing waits until the replacements are ready",
-		inject: replacePods,
-		class:  bench.FaultClass{Restart: bench.AfterCrash},
+		Does:         "Delete pods gracefully, when their disruption budgets allow it. Healing waits until the replacements are ready",
+		inject:       replacePods,
+		class:        bench.FaultClass{Restart: bench.AfterCrash},
+		endsByItself: true,
 	},
 	{
 		Name: string(ForceDeleted), Needs: CanReplace, Usage: []string{"force-delete-pod(T)"}, Example: "force-delete-pod(leader)",
-		Does:   "Delete pods without a grace period, like kubectl delete --force. A replacement may start before the old pod's processes have exited",
-		inject: replacePods,
-		class:  bench.FaultClass{Restart: bench.AfterCrash},
+		Does:         "Delete pods without a grace period, like kubectl delete --force. A replacement may start before the old pod's processes have exited",
+		inject:       replacePods,
+		class:        bench.FaultClass{Restart: bench.AfterCrash},
+		endsByItself: true,
 	},
 	{
 		Name: string(Evicted), Needs: CanReplace, Usage: []string{"evict-pod(T)"}, Example: "evict-pod(leader)",
-		Does:   "Evict pods through the Eviction API, as an autoscaler does. They may return to the same Kubernetes nodes",
-		inject: replacePods,
-		class:  bench.FaultClass{Restart: bench.AfterCrash},
+		Does:         "Evict pods through the Eviction API, as an autoscaler does. They may return to the same Kubernetes nodes",
+		inject:       replacePods,
+		class:        bench.FaultClass{Restart: bench.AfterCrash},
+		endsByItself: true,
 	},
 	{
 		Name: string(Drained), Needs: CanReplace, Usage: []string{"drain(T)"}, Example: "drain(leader)",
@@ -56,6 +59,7 @@ var podKinds = []kind{
 		Name: string(RolledBy), Needs: CanReplace, Usage: []string{"rollout()"}, Example: "rollout()",
 		Does:  "Replace all pods in turn, like kubectl rollout restart. Each pod is replaced when the previous one is ready",
 		shape: noTarget, inject: replacePods,
-		class: bench.FaultClass{Restart: bench.AfterCrash},
+		class:        bench.FaultClass{Restart: bench.AfterCrash},
+		endsByItself: true,
 	},
 }

@@ -40,9 +40,10 @@ var processKinds = []kind{
 			{"upgrade", "the release that the nodes start with", "upgrade for that of the setting upgrade-to, or rollback for the original one"},
 		}, procedureParams),
 		rolling: true, graceful: CanStop, measure: period, options: restartOptions, interval: firstChange,
-		inject: restartNodes,
-		class:  bench.FaultClass{Restart: bench.AfterPowerLoss},
-		search: Search{Weight: 2, Role: RoleProcess, Args: (*Draw).Some},
+		inject:       restartNodes,
+		class:        bench.FaultClass{Restart: bench.AfterPowerLoss},
+		search:       Search{Weight: 2, Role: RoleProcess, Args: (*Draw).Some},
+		endsByItself: true,
 	},
 	{
 		Name: "crash-loop", Needs: CanKill, Usage: []string{"crash-loop(T, 500ms)"}, Example: "crash-loop(follower, 500ms)",

@@ -18,7 +18,8 @@ var scriptKinds = []kind{
 			{"1m", "timeout of each command, by default 1m", "more than 0s"},
 		},
 		script: true, shape: noTarget, inject: runCommand,
-		class: bench.FaultClass{Restart: bench.AfterCrash}, // the command may restart processes
+		class:        bench.FaultClass{Restart: bench.AfterCrash}, // the command may restart processes
+		endsByItself: true,                                        // unless it has a command that heals it
 	},
 	{
 		Name: markName, Usage: []string{`mark("M")`}, Example: `mark("upgrade begins")`,

@@ -27,7 +27,8 @@ func TestClasses(t *testing.T) {
 	text.WriteString("}\n\nvar faultSignatures = map[string]FaultSignature{\n")
 	for _, k := range kinds {
 		place := cmp.Or(map[shape]string{meshes: "EveryArgument", noTarget: "NoArgument"}[k.shape], "FirstArgument")
-		fmt.Fprintf(&text, "%q: {Targets: %s, Implied: %d, Effect: %q},\n", k.Name, place, len(k.implied), cmp.Or(k.effect, k.class.Effect()))
+		fmt.Fprintf(&text, "%q: {Targets: %s, Implied: %d, Effect: %q, EndsByItself: %t},\n",
+			k.Name, place, len(k.implied), cmp.Or(k.effect, k.class.Effect()), k.endsByItself)
 	}
 	text.WriteString("}\n")
 	source, err := format.Source([]byte(text.String()))

@@ -6,6 +6,7 @@ import (
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/bench"
+	"nines/results/measure/faultexpr"
 	"nines/results/measure/faultrecord"
 	"nines/results/measure/nodestate"
 	"nines/results/measure/quorum"
@@ -14,10 +15,11 @@ import (
 // persists reports whether a fault stays in effect until it is healed. If it does not, the time of its healing says
 // nothing about the end of an outage.
 func (t *trial) persists(f record.Span) bool {
-	endByThemselves := []string{"restart", "replace", "delete-pod", "force-delete-pod", "evict-pod", "rollout", "run"}
+	calls := faultexpr.Calls(faultexpr.Parse(f.Fault))
 	lasts := func(p bench.FaultPart) bool {
 		harms := p.Effect != bench.EffectUnknown && p.Effect != bench.EffectUnharmed || p.ContenderEffect != ""
-		return harms && p.To >= f.HealFrom && !slices.Contains(endByThemselves, p.Kind)
+		isUndone := func(c faultexpr.Call) bool { return c.Kind == p.Kind && !c.EndsByItself() }
+		return harms && p.To >= f.HealFrom && (!bench.FaultSignatureOf(p.Kind).EndsByItself || slices.ContainsFunc(calls, isUndone))
 	}
 	return t.Kind().KnowsFaults() && !t.isInstant(f) && (len(f.Sides) > 0 || slices.ContainsFunc(faultrecord.Parts(&f.Interval), lasts))
 }

@@ -1,6 +1,7 @@
 package worsetest
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -19,6 +20,7 @@ import (
 // A failover describes a generated trial of three nodes with one fault.
 type failover struct {
 	kind   string
+	args   string // by default the target any
 	nodes  []string
 	length time.Duration // the fault's for
 	hold   time.Duration
@@ -44,7 +46,7 @@ func (f failover) summary() analysis.Summary {
 			Guarantees: results.Guarantees{Reads: "none", Survives: results.DurableNever},
 		},
 		Faults: []bench.Interval{{
-			Fault: f.kind + "(any)", Nodes: f.nodes, Evidence: "seen", For: f.length, Held: f.hold,
+			Fault: f.kind + "(" + cmp.Or(f.args, "any") + ")", Nodes: f.nodes, Evidence: "seen", For: f.length, Held: f.hold,
 			Start: start, Injected: injected, HealFrom: healed, End: healed + f.restart,
 			Parts: []bench.FaultPart{{
 				Kind: f.kind, Nodes: f.nodes, Effect: bench.FaultSignatureOf(f.kind).Effect, From: start, To: healed, End: healed + f.restart,
@@ -140,6 +142,8 @@ func TestOutageUntilHealingIsABound(t *testing.T) {
 		"and a slow restart":         {failover{kind: "crash", nodes: one, outage: length + time.Second, restart: time.Second}, true, true},
 		"failing disk":               {failover{kind: "io-error", nodes: one, outage: length}, true, true},
 		"restart":                    {failover{kind: "restart", nodes: one, outage: length + time.Second}, false, false},
+		"a command":                  {failover{kind: "run", args: `"reboot heal=now"`, nodes: one, outage: length}, false, false},
+		"a command that is undone":   {failover{kind: "run", args: `"block", heal="unblock"`, nodes: one, outage: length}, true, true},
 		"planned loss of the quorum": {failover{kind: "crash", nodes: two, outage: length, quorum: quorum.Majority()}, true, false},
 		"the same with hold":         {failover{kind: "crash", nodes: two, outage: length, quorum: quorum.Majority(), hold: time.Second}, true, true},
 		"a stricter quorum":          {failover{kind: "crash", nodes: one, outage: length, quorum: quorum.All()}, true, true},

@@ -147,6 +147,12 @@ func (s Sequence) operands() []Expr {
 // Graceful reports whether the call has the option that shuts nodes down gracefully.
 func (c Call) Graceful() bool { return slices.Contains(c.Args, "graceful") }
 
+// EndsByItself reports whether healing only waits for the call to finish, and undoes nothing.
+func (c Call) EndsByItself() bool {
+	heals := func(arg string) bool { return strings.HasPrefix(arg, "heal=") }
+	return bench.FaultSignatureOf(c.Kind).EndsByItself && !slices.ContainsFunc(c.Args, heals)
+}
+
 // InjectedKind returns the kind that the call injects. That is the written one, except for the faults of the holder.
 func (c Call) InjectedKind() string {
 	var targets []string
