@@ -13,7 +13,7 @@ type correction func(change) bool
 // reason. If users must act on it, give the step in docs/upgrading.md.
 func corrections() []correction {
 	untilHealed := regexp.MustCompile(`downtime|outage|gap_|availability|goodput_recovery|first_write|^detect|in_doubt|locked_key`)
-	ofRequests := regexp.MustCompile(`^latency_|_rate$|_ratio$`)
+	ofRequests := regexp.MustCompile(`latency_|_rate$|_ratio$`)
 	return []correction{
 		// A replica that could not acknowledge counted as redundant, and a fault that set no replica back had a catch-up.
 		func(c change) bool {
@@ -24,6 +24,15 @@ func corrections() []correction {
 		func(c change) bool { return c.inParts && c.metric != "" && c.fault == "" },
 		// A time that ran until a fault was healed had an upper bound.
 		func(c change) bool { return c.is == string(inconclusive) && untilHealed.MatchString(c.metric) },
+		// A success of the workload did not divide an outage.
+		func(c change) bool {
+			shortens := c.was == string(inconclusive) && (c.metric == "gap_max_ms" || c.metric == "first_write_ms")
+			return shortens || c.metric == "gaps"
+		},
+		// in_doubt_max had a sample for each trial, and missed_reads one for each injection.
+		func(c change) bool {
+			return c.metric == "in_doubt_max_ms" || c.metric == "missed_reads" && (c.was == string(absent) || c.is == string(absent))
+		},
 		// The ratios and percentiles of a fault included the requests of its healing.
 		func(c change) bool {
 			return strings.HasPrefix(c.metric, "fault_") || c.fault != "" && ofRequests.MatchString(c.metric)
