@@ -172,7 +172,11 @@ func TestOutageMatchesProbes(t *testing.T) {
 	paused, resumed := f.all.Sub(sum.Facts.Started), f.resumed.Sub(sum.Facts.Started)
 	step := probePeriod / 3
 	last, lastSent, next := -step, -step, sum.Facts.Duration // the successes around the moment of resumption
+	end := next                                              // any success ends an outage, also one of the workload
 	for _, s := range samples {
+		if s.Outcome == bench.OK && s.Done >= resumed {
+			end = min(end, s.Done)
+		}
 		switch {
 		case s.Class != bench.Probe || s.Outcome != bench.OK:
 		case s.Done >= resumed:
@@ -184,16 +188,16 @@ func TestOutageMatchesProbes(t *testing.T) {
 		}
 	}
 	// The gap threshold comes from the baseline, so only a gap that is longer than the baseline must count.
-	if baseline := f.began.Sub(sum.Facts.Started); next-last <= baseline {
-		t.Logf("the machine stalled for so long that the gap from %v to %v need not count after a baseline of %v", last, next, baseline)
+	if baseline := f.began.Sub(sum.Facts.Started); end-last <= baseline {
+		t.Logf("the machine stalled for so long that the gap from %v to %v need not count after a baseline of %v", last, end, baseline)
 		return
 	}
 	if !slices.ContainsFunc(sum.Gaps.List, func(o analysis.Outage) bool {
 		latestStart := last + step + probePeriod + duration(o.Lag) // an outage starts with a probe, which may be sent late
-		return duration(o.Start) <= latestStart && duration(o.Start+o.Length) >= next-time.Millisecond &&
+		return duration(o.Start) <= latestStart && duration(o.Start+o.Length) >= end-time.Millisecond &&
 			duration(o.Lower) <= next-lastSent && duration(o.Upper) >= resumed-paused
 	}) {
-		t.Errorf("the outages are %+v, want one from %v to %v for the pause from %v to %v", sum.Gaps, last+step, next, paused, resumed)
+		t.Errorf("the outages are %+v, want one from %v to %v for the pause from %v to %v", sum.Gaps, last+step, end, paused, resumed)
 	}
 }
 
