@@ -20,7 +20,7 @@ func TestEveryChartSaysIfItsTimeWasVirtual(t *testing.T) {
 			for i := range run {
 				run[i].Facts.Virtual = virtual
 			}
-			for _, c := range plot.All(run) {
+			for _, c := range allCharts(run) {
 				if strings.Contains(c.Caption, "virtual time") != virtual {
 					t.Errorf("%s, virtual: %t: %q", c.Name, virtual, c.Caption)
 				}
@@ -30,7 +30,7 @@ func TestEveryChartSaysIfItsTimeWasVirtual(t *testing.T) {
 }
 
 func TestFailedRequestsHaveNoTime(t *testing.T) {
-	for _, c := range plot.All(censored()) {
+	for _, c := range allCharts(censored()) {
 		if text := svg(t, c, plot.Page); strings.Contains(text, "&gt; ") || strings.Contains(c.Alt, "> ") {
 			t.Errorf("%s labels a failure with the client timeout", c.Name)
 		}

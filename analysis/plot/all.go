@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"nines/analysis"
+	"nines/analysis/episodes"
 	"nines/internal/environ"
 )
 
@@ -20,8 +21,8 @@ const ManySystems = 8
 
 // All returns every chart of a run, with unique names: first those that compare the systems, then the
 // charts over time of each system, then those of each fault step. With more than [ManySystems] systems,
-// the charts that need a curve or a chart per system are omitted.
-func All(summaries []analysis.Summary) []Chart {
+// the charts that need a curve or a chart per system are omitted. set holds the episodes of the summaries.
+func All(summaries []analysis.Summary, set episodes.Set) []Chart {
 	if len(summaries) == 0 {
 		return nil
 	}
@@ -41,7 +42,7 @@ func All(summaries []analysis.Summary) []Chart {
 	if len(steps) > 0 {
 		charts = append(charts, Gaps(summaries))
 	}
-	charts = append(charts, Outages(summaries)...)
+	charts = append(charts, Outages(summaries, set)...)
 	if few {
 		for _, s := range Systems(summaries) {
 			charts = append(charts, OverTime(s, steps)...)

@@ -28,8 +28,8 @@ func TestEveryChartStatesItsBasis(t *testing.T) {
 		beside = append(beside, plot.Downtime([]*project.Projection{{System: "etcdraft", Episodes: 12, Resolution: resolution}}))
 	}
 	charts := map[string][]plot.Chart{
-		"beside": beside, "repeats": plot.All(threeRepeats()), "campaign": plot.All(manyEpisodes()), "blocking": plot.All(plottest.Blocking()),
-		"tolerance": plot.All(plottest.Tolerance()), "empty": plot.All(plottest.Empty()), "censored": plot.All(censored()),
+		"beside": beside, "repeats": allCharts(threeRepeats()), "campaign": allCharts(manyEpisodes()), "blocking": allCharts(plottest.Blocking()),
+		"tolerance": allCharts(plottest.Tolerance()), "empty": allCharts(plottest.Empty()), "censored": allCharts(censored()),
 	}
 	// The three statements are separate sentences, of which the first has the sample size.
 	form := regexp.MustCompile(`^n = \d+ .*\. .*\. .*\.$`)

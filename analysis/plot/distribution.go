@@ -28,8 +28,7 @@ const maxBands = 3
 // and one curve per system. A system needs five episodes for a curve, and a class needs at least one
 // outage for a chart. More than [ManySystems] curves are split over several charts. If there are many
 // classes, only those with the longest outages are drawn, and the last chart says how many were omitted.
-func Outages(all []analysis.Summary) []Chart {
-	set := episodes.Of(all)
+func Outages(all []analysis.Summary, set episodes.Set) []Chart {
 	var charts []Chart
 	drawn, left := longestClasses(outageClasses(all, set))
 	for _, class := range drawn {

@@ -17,7 +17,7 @@ import (
 func TestOutages(t *testing.T) {
 	messages := golden.Open(t)
 	all := manyEpisodes()
-	charts := plot.Outages(all)
+	charts := plot.Outages(all, episodes.Of(all))
 	var names []string
 	for _, c := range charts {
 		names = append(names, c.Name)
@@ -33,7 +33,7 @@ func TestOutages(t *testing.T) {
 	for _, c := range charts {
 		messages.Check(t, c.Name, texts(c))
 	}
-	if few := plot.Outages(threeRepeats()); len(few) != 0 {
+	if few := plot.Outages(threeRepeats(), episodes.Of(threeRepeats())); len(few) != 0 {
 		t.Errorf("%d charts of three episodes", len(few))
 	}
 }
@@ -55,7 +55,7 @@ func TestOutagesOfManyClasses(t *testing.T) {
 		}
 		all = append(all, s)
 	}
-	charts := plot.Outages(all)
+	charts := plot.Outages(all, episodes.Of(all))
 	if len(charts) != 12 || charts[0].Name != "outage-x00" || charts[11].Name != "outage-x11" {
 		t.Fatalf("%d charts, from %s on: want the 12 of the longest outages", len(charts), charts[0].Name)
 	}
@@ -77,7 +77,7 @@ func TestOutagesOfManySystems(t *testing.T) {
 		s.Episodes = slices.Clone(s.Episodes[:12])
 		all = append(all, s)
 	}
-	charts := plot.Outages(all)
+	charts := plot.Outages(all, episodes.Of(all))
 	if len(charts) != 2 || !strings.Contains(charts[1].Alt, "s09") || strings.Contains(charts[1].Alt, "s07") {
 		t.Fatalf("%d charts: %+v", len(charts), charts)
 	}

@@ -17,7 +17,7 @@ import (
 // chartNamed returns the run's chart with the given name.
 func chartNamed(t *testing.T, summaries []analysis.Summary, name string) plot.Chart {
 	t.Helper()
-	for _, c := range plot.All(summaries) {
+	for _, c := range allCharts(summaries) {
 		if c.Name == name {
 			return c
 		}
@@ -81,7 +81,7 @@ func TestHeatLegendCountsWhatIsDrawn(t *testing.T) {
 // A heat map stays below 200 kB in every format, even for an hour-long trial.
 func TestHeatIsSmall(t *testing.T) {
 	for name, run := range map[string][]analysis.Summary{"hour": hour(), "quickstart": quickstart()} {
-		for _, c := range plot.All(run) {
+		for _, c := range allCharts(run) {
 			if !strings.HasPrefix(c.Name, "heat-") {
 				continue
 			}
@@ -98,11 +98,11 @@ func TestHeatIsSmall(t *testing.T) {
 func TestChartsWithoutHeatMapsOrRoles(t *testing.T) {
 	messages := golden.Open(t)
 	run := quickstart()
-	with := len(plot.All(run))
+	with := len(allCharts(run))
 	for i := range run {
 		run[i].Heat, run[i].Roles = speed.Heat{}, nil
 	}
-	charts := plot.All(run)
+	charts := allCharts(run)
 	if len(charts) != with-3 {
 		t.Errorf("%d charts, and %d with maps of three systems", len(charts), with)
 	}

@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/episodes"
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
 )
@@ -50,7 +51,7 @@ func draw(t *testing.T, summaries []analysis.Summary) map[string][]byte {
 	t.Helper()
 	var mu sync.Mutex
 	files := map[string][]byte{}
-	err := plot.WriteAll(plot.All(summaries), func(name string, data []byte) error {
+	err := plot.WriteAll(allCharts(summaries), func(name string, data []byte) error {
 		mu.Lock()
 		defer mu.Unlock()
 		if files[name] != nil {
@@ -68,7 +69,7 @@ func draw(t *testing.T, summaries []analysis.Summary) map[string][]byte {
 func TestChartsOfEveryRun(t *testing.T) {
 	for name, run := range eachSegment {
 		t.Run(name, func(t *testing.T) {
-			charts := plot.All(run())
+			charts := allCharts(run())
 			if len(charts) < 3 {
 				t.Errorf("only %d charts", len(charts))
 			}
@@ -162,7 +163,7 @@ func notBlank(t *testing.T, name string, data []byte) {
 }
 
 func TestDeterministic(t *testing.T) {
-	a, b := plot.All(threeRepeats()), plot.All(threeRepeats())
+	a, b := allCharts(threeRepeats()), allCharts(threeRepeats())
 	for i := range a {
 		x, errX := a[i].SVG(plot.Page)
 		y, errY := b[i].SVG(plot.Page)
@@ -173,7 +174,7 @@ func TestDeterministic(t *testing.T) {
 }
 
 func TestInlineHasNoFixedColours(t *testing.T) {
-	for _, c := range plot.All(censored()) {
+	for _, c := range allCharts(censored()) {
 		for _, f := range []plot.Format{plot.Wide, plot.Narrow} {
 			svg, err := c.Inline(f, "x")
 			if err != nil {
@@ -191,7 +192,7 @@ func TestInlineHasNoFixedColours(t *testing.T) {
 }
 
 func TestNoCharts(t *testing.T) {
-	if c := plot.All(nil); len(c) != 0 {
+	if c := allCharts(nil); len(c) != 0 {
 		t.Errorf("%d charts of no summaries", len(c))
 	}
 }
@@ -216,8 +217,10 @@ func TestTime(t *testing.T) {
 func BenchmarkQuickstartCharts(b *testing.B) {
 	run := quickstart()
 	for b.Loop() {
-		if err := plot.WriteAll(plot.All(run), func(string, []byte) error { return nil }); err != nil {
+		if err := plot.WriteAll(allCharts(run), func(string, []byte) error { return nil }); err != nil {
 			b.Fatal(err)
 		}
 	}
 }
+
+func allCharts(all []analysis.Summary) []plot.Chart { return plot.All(all, episodes.Of(all)) }

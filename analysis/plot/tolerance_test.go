@@ -72,7 +72,7 @@ func TestLeaderOnSecondSide(t *testing.T) {
 // A fault tolerance run has only its maps as charts. A deviation from the guarantee is framed.
 func TestToleranceCharts(t *testing.T) {
 	run := plottest.Tolerance()
-	charts := plot.All(run)
+	charts := allCharts(run)
 	if len(charts) != 2 {
 		t.Fatalf("%d charts, want that of killed nodes and that of splits", len(charts))
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"nines/analysis"
+	"nines/analysis/episodes"
 	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/section"
 	"nines/analysis/internal/view"
@@ -55,7 +56,7 @@ func TestChartsKeepATrialWithAFlawInAnotherMetric(t *testing.T) {
 		"tolerance": plottest.Tolerance(),
 	} {
 		describe := func(all []analysis.Summary) (text string) {
-			for _, c := range plot.All(all) {
+			for _, c := range plot.All(all, episodes.Of(all)) {
 				if strings.HasPrefix(c.Name, prefix) {
 					text += c.Basis + " " + c.Alt + "\n"
 				}

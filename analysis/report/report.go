@@ -134,7 +134,7 @@ func Write(dir string, m results.Manifest, summaries []analysis.Summary, b Besid
 	page.Go(func() { html, pageErr = render.RunPage(r, dir) })
 	tables, err := render.RunMarkdown(r)
 	if err == nil {
-		set := episodes.Of(summaries)
+		set := r.Episodes()
 		set.Incomplete = m.Incomplete()
 		err = errors.Join(results.WriteBytes(filepath.Join(dir, results.TablesFile), tables), set.Write(filepath.Join(dir, results.EpisodesFile)))
 	}

@@ -59,7 +59,8 @@ func ComparisonCharts(c *compare.Comparison, a, b compare.Run) []plot.Chart {
 	if b.Dir != "" {
 		all, _ = interleave(all, b.Summaries())
 	}
-	return slices.Concat(optional(changes, len(panels) > 0), BoardChart(section.NewReport(results.Manifest{}, all)), plot.All(all))
+	r := section.NewReport(results.Manifest{}, all)
+	return slices.Concat(optional(changes, len(panels) > 0), BoardChart(r), plot.All(all, r.Episodes()))
 }
 
 func barTicks(ticks []plot.TrackTick) (out []view.BarTick) {

@@ -170,10 +170,11 @@ func realAgainstVirtual(r *Report) Table {
 	if !r.Run.Any(func(f *results.Facts) bool { return f.Virtual }) && r.OtherRun == "" {
 		return Table{}
 	}
-	t := RealAgainstVirtual(episodes.Merge(episodes.Of(r.Summaries), r.Other))
-	if r.OtherRun != "" {
-		t.note("This table includes the episodes of " + r.OtherRun + ".")
+	if r.OtherRun == "" {
+		return RealAgainstVirtual(r.Episodes())
 	}
+	t := RealAgainstVirtual(episodes.Merge(r.Episodes(), r.Other))
+	t.note("This table includes the episodes of " + r.OtherRun + ".")
 	return t
 }
 

@@ -12,6 +12,7 @@ package section
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"nines/analysis"
 	"nines/analysis/episodes"
@@ -153,6 +154,8 @@ type Report struct {
 	Summaries []analysis.Summary
 	Run, All  *view.Run
 	Search    *saturation.Report // nil unless the run was a saturation search
+	// Episodes analyzes the episodes of all trials on its first call, which takes long for a large run.
+	Episodes func() episodes.Set
 
 	Thresholds []results.Threshold // as the command that made the run evaluated them
 
@@ -164,6 +167,7 @@ type Report struct {
 // NewReport prepares the report of a run.
 func NewReport(m results.Manifest, summaries []analysis.Summary) *Report {
 	r := &Report{Manifest: m, Summaries: summaries, All: view.Of(summaries)}
+	r.Episodes = sync.OnceValue(func() episodes.Set { return episodes.Of(summaries) })
 	if r.Run = r.All; m.Search != nil {
 		found := saturation.Of(summaries, *m.Search)
 		r.Search, r.Summaries = &found, atKnees(found, summaries)

@@ -10,7 +10,7 @@ import (
 	"nines/analysis/plot/plottest"
 )
 
-func charts() ([]plot.Chart, error) { return plot.All(plottest.Tolerance()), nil }
+func charts() ([]plot.Chart, error) { return plot.Tolerance(plottest.Tolerance()), nil }
 
 func TestDrawWritesTheChartAtItsWidth(t *testing.T) {
 	t.Chdir(t.TempDir())
