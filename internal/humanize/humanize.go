@@ -5,7 +5,27 @@ package humanize
 import (
 	"fmt"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 )
+
+// Capitalized starts a text with a capital letter, unless its first word is a name that must keep its spelling: p99,
+// kill(leader), lost_writes, load.rate, or a label such as "paxos:".
+func Capitalized(text string) string {
+	first, size := utf8.DecodeRuneInString(text)
+	if word, _, _ := strings.Cut(text, " "); size == 0 || strings.ContainsAny(strings.TrimSuffix(word, "."), "0123456789(_.=:") {
+		return text
+	}
+	return string(unicode.ToUpper(first)) + text[size:]
+}
+
+// Sentence capitalizes a phrase and ends it with a full stop. An empty phrase stays empty.
+func Sentence(phrase string) string {
+	if phrase == "" {
+		return ""
+	}
+	return Capitalized(strings.TrimSuffix(phrase, ".")) + "."
+}
 
 // Count formats a number with a singular or plural noun: 1 node, 2 nodes, 3 classes.
 func Count(n int, what string) string {

@@ -17,6 +17,23 @@ func TestCount(t *testing.T) {
 	}
 }
 
+func TestSentence(t *testing.T) {
+	for phrase, want := range map[string]string{
+		"":                     "",
+		"timeout.":             "Timeout.",
+		"real-time trials":     "Real-time trials.",
+		"échec":                "Échec.",
+		"p99 is too high":      "p99 is too high.",
+		"kill(leader) failed":  "kill(leader) failed.",
+		"load.rate is too low": "load.rate is too low.",
+		"paxos: a quorum":      "paxos: a quorum.",
+	} {
+		if got := Sentence(phrase); got != want {
+			t.Errorf("Sentence(%q) = %q, want %q", phrase, got, want)
+		}
+	}
+}
+
 func TestRange(t *testing.T) {
 	if got := Range(time.Second, 0) + " " + Range(time.Second, 2*time.Minute); got != "1s 1s..2m" {
 		t.Error(got)

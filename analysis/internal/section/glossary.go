@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"nines/analysis/internal/metric"
+	"nines/internal/humanize"
 	"nines/results"
 )
 
@@ -12,14 +13,14 @@ type Term struct{ ID, Name, Definition string }
 
 // MetricTerm is the glossary entry of a metric.
 func MetricTerm(m metric.Metric) Term {
-	definition := sentence(m.Definition)
+	definition := humanize.Sentence(m.Definition)
 	switch m.Better {
 	case results.Less:
 		definition += " Lower is better."
 	case results.More:
 		definition += " Higher is better."
 	}
-	return Term{string(m.ID), fmt.Sprintf("%s (%s)", capitalized(m.Label), m.ID), definition}
+	return Term{string(m.ID), fmt.Sprintf("%s (%s)", humanize.Capitalized(m.Label), m.ID), definition}
 }
 
 // A Concept is a glossary entry that is not a metric.

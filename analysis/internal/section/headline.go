@@ -245,7 +245,7 @@ func findings(run *view.Run) []Message {
 			}
 		}
 		if text != "" {
-			return []Message{{Severity: view.Warning, Label: "Finding", Text: sentence(text)}}
+			return []Message{{Severity: view.Warning, Label: "Finding", Text: humanize.Sentence(text)}}
 		}
 	}
 	return nil

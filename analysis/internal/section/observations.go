@@ -28,7 +28,7 @@ func unrecovered(run *view.Run) (all []Message) {
 				continue
 			}
 			c, where := withAnomaly(trials[0], anomaly), inTrials(trials, s)
-			m := Message{Severity: view.Failure, Label: capitalized(anomaly), Text: where + ", " + withFullStop(c.Finding())}
+			m := Message{Severity: view.Failure, Label: humanize.Capitalized(anomaly), Text: where + ", " + withFullStop(c.Finding())}
 			mayBeSlow := anomaly == analysis.AnomalyNeverCameBack || anomaly == analysis.AnomalyNotConverged
 			switch {
 			case c.Waiver != "":

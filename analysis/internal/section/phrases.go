@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"nines/analysis"
 	"nines/analysis/internal/number"
@@ -18,22 +16,6 @@ import (
 	"nines/results"
 	"nines/results/measure/faultexpr"
 )
-
-func capitalized(s string) string {
-	first, size := utf8.DecodeRuneInString(s)
-	if word, _, _ := strings.Cut(s, " "); size == 0 || strings.ContainsAny(word, "0123456789(_") { // do not capitalize p99, n1 or kill(leader)
-		return s
-	}
-	return string(unicode.ToUpper(first)) + s[size:]
-}
-
-// sentence turns a phrase from another package into a sentence.
-func sentence(s string) string {
-	if s == "" {
-		return ""
-	}
-	return withFullStop(capitalized(s))
-}
 
 func withFullStop(s string) string { return strings.TrimSuffix(s, ".") + "." }
 

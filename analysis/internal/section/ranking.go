@@ -107,7 +107,7 @@ func tooFewTrials(run *view.Run) string {
 	case run.ComparedSamples() < repeats && bounded.Testable(repeats, repeats):
 		return "Too few trials are valid and comparable to show a difference."
 	}
-	return fmt.Sprintf("%s trials per system cannot show a difference.", capitalized(inWords(repeats)))
+	return fmt.Sprintf("%s trials per system cannot show a difference.", humanize.Capitalized(inWords(repeats)))
 }
 
 // inWords spells out a number below ten, so that it can begin a sentence.

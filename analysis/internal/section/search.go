@@ -89,7 +89,7 @@ func kneeWarning(y saturation.System, p results.Search, run *view.Run) (warning 
 		return warning, remedyForNoKnee(k, last, p, run)
 	case k.Limit == saturation.ByGenerator && k.State != saturation.Unfinished:
 		warning.Text = fmt.Sprintf("%s, as trials at %.0f ops/s were invalid.", kneeDoubt(k), k.Above)
-		warning.Detail = sentence(last.Why)
+		warning.Detail = humanize.Sentence(last.Why)
 		return warning, remedyForUnfit(last, run)
 	case k.State == saturation.Unfinished && k.Found():
 		remedy = "A longer search can find the upper end. If it was not interrupted, raise --time-limit."

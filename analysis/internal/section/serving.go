@@ -47,7 +47,7 @@ func servingNodes(run *view.Run) (all []Message) {
 			all = append(all, ownFiles(s.Name, s.Facts()))
 		}
 		if malformed != nil {
-			all = append(all, Message{Severity: view.Warning, Label: "Malformed responses" + of, Text: sentence(malformed[0])})
+			all = append(all, Message{Severity: view.Warning, Label: "Malformed responses" + of, Text: humanize.Sentence(malformed[0])})
 		}
 	}
 	return all

@@ -9,6 +9,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/sweep"
 	"nines/analysis/internal/view"
+	"nines/internal/humanize"
 	"nines/results"
 )
 
@@ -32,7 +33,7 @@ func Incomplete(why string) []Message {
 	if why == "" {
 		return nil
 	}
-	return []Message{{Severity: view.Warning, Label: "Incomplete", Text: sentence(why)}}
+	return []Message{{Severity: view.Warning, Label: "Incomplete", Text: humanize.Sentence(why)}}
 }
 
 func (r *Report) summary() Summary {

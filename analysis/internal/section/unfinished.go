@@ -65,7 +65,7 @@ func unfinishedOperation(o *downtime.Operation, where string) Message {
 	}
 	m.Text += ". "
 	if reason != "" {
-		m.Text += strings.TrimSuffix(capitalized(clipped(reason, longestReason)), ".") + ". "
+		m.Text += strings.TrimSuffix(humanize.Capitalized(clipped(reason, longestReason)), ".") + ". "
 	}
 	m.Text += consequence
 	return m

@@ -38,7 +38,7 @@ func unprovenLoss(s *view.System) []Message {
 	if len(s.Trials) > 1 {
 		why = "in " + TrialName(first) + ", " + why
 	}
-	text += " " + capitalized(withFullStop(why))
+	text += " " + humanize.Sentence(why)
 	switch {
 	case until == "":
 	case results.KindOf(&first.Facts).IsWatch():

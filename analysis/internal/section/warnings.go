@@ -40,12 +40,12 @@ func finding(run *view.Run, f view.Finding, tables []Table) Message {
 		if faultexpr.HasClass(f.Example.Fault, func(c bench.FaultClass) bool { return c.Restart == bench.AfterCorruption }) {
 			m.Label = "Corrupt file"
 			m.Text = fmt.Sprintf("A node stayed down after %s in %s. That is not a violation, and any downtime is counted.", f.Example.Fault, trialsOf(f.Trials))
-			m.Detail = sentence(f.Example.Evidence)
+			m.Detail = humanize.Sentence(f.Example.Evidence)
 			break
 		}
 		m.Label = "Failed"
 		m.Text = fmt.Sprintf("%s did not complete in %s (%s). %s",
-			f.Example.Fault, trialsOf(f.Trials), humanize.Count(len(f.Faults), "injection"), sentence(f.Example.Evidence))
+			f.Example.Fault, trialsOf(f.Trials), humanize.Count(len(f.Faults), "injection"), humanize.Sentence(f.Example.Evidence))
 		m.Detail = "This is a result, and its downtime is counted."
 	case view.Restarted:
 		var checks []string
@@ -110,7 +110,7 @@ func checkFinding(run *view.Run, f view.Finding, tables []Table) (text, evidence
 	if view.CountTrials(run.Trials) > 1 {
 		in = " in " + trialsOf(f.Trials)
 	}
-	evidence = sentence(first.Saw)
+	evidence = humanize.Sentence(first.Saw)
 	if n := view.CountTrials(f.Trials); n > 1 && evidence != "" {
 		evidence = fmt.Sprintf("This concerns %d trials. Example: %s", n, evidence)
 	}
@@ -120,7 +120,7 @@ func checkFinding(run *view.Run, f view.Finding, tables []Table) (text, evidence
 	}
 	switch affected := affectedColumns(f, tables); {
 	case !first.Scoped || f.Trials[0].Voids(first) || run.Purpose == view.ToleranceMap: // its answer is not a value
-		text, evidence = fmt.Sprintf("A validity check %s%s (%s). %s", verb, in, checks, sentence(first.Saw)), ""
+		text, evidence = fmt.Sprintf("A validity check %s%s (%s). %s", verb, in, checks, humanize.Sentence(first.Saw)), ""
 	case len(affected) == 0:
 		text = fmt.Sprintf("A validity check %s%s (%s), but it affects none of these values.", verb, in, checks)
 	case len(affected) > most:
@@ -128,7 +128,7 @@ func checkFinding(run *view.Run, f view.Finding, tables []Table) (text, evidence
 	default:
 		text = fmt.Sprintf("The %s%s may be inaccurate (%s).", humanize.All(affected), of, checks)
 	}
-	return strings.TrimSpace(text + " " + sentence(first.Do)), evidence
+	return strings.TrimSpace(text + " " + humanize.Sentence(first.Do)), evidence
 }
 
 // affectedColumns names the metrics in the tables that the checks of a finding could have changed.
@@ -266,7 +266,7 @@ func samplingNote(run *view.Run) []Message {
 // RunWarnings formats the warnings about a run as a whole.
 func RunWarnings(lines []string) (all []Message) {
 	for _, line := range lines {
-		all = append(all, Message{Severity: view.Warning, Label: "Warning", Text: sentence(line)})
+		all = append(all, Message{Severity: view.Warning, Label: "Warning", Text: humanize.Sentence(line)})
 	}
 	return all
 }

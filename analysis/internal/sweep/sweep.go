@@ -225,12 +225,7 @@ func (w *Sweep) Title() string {
 }
 
 // By completes a title with the axis.
-func (w *Sweep) By(subject string) string {
-	if !strings.HasPrefix(subject, "p50") && !strings.HasPrefix(subject, "p99") { // those are symbols
-		subject = strings.ToUpper(subject[:1]) + subject[1:]
-	}
-	return subject + ", by " + w.Axis
-}
+func (w *Sweep) By(subject string) string { return humanize.Capitalized(subject) + ", by " + w.Axis }
 
 // Label is the name of the series with its condition.
 func (s Series) Label() string { return Qualify(s.Name, s.Condition) }

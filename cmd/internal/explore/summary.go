@@ -61,7 +61,7 @@ func (s *session) summarize(w io.Writer) {
 		printWrapped(w, "", state.Headline())
 		for n, f := range state.Violations() {
 			fmt.Fprintln(w)
-			printWrapped(w, "", fmt.Sprintf("%d. %s (%s)", n+1, sentenceCase(f.Title), f.Class))
+			printWrapped(w, "", fmt.Sprintf("%d. %s (%s)", n+1, humanize.Capitalized(f.Title), f.Class))
 			s.printFinding(w, space, f)
 		}
 		for _, f := range state.Findings {
@@ -99,13 +99,6 @@ func (s *session) printFinding(w io.Writer, space *explore.Space, f *explore.Fin
 		fmt.Fprintf(w, "%sShrink further: %s explore --resume %s --shrink 30m\n", indent, s.Outside.Binary(), humanize.ShellWord(s.dir))
 	}
 	fmt.Fprintf(w, "%sReport: %s\n", indent, filepath.Join(dir, explore.RunDir, results.ReportFile))
-}
-
-func sentenceCase(s string) string {
-	if s == "" {
-		return ""
-	}
-	return strings.ToUpper(s[:1]) + s[1:]
 }
 
 // addToJUnit reports a failing test case for each finding, and one for each search without any.

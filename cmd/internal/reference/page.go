@@ -122,7 +122,7 @@ func (p *page) items(items []listing.Item) {
 		if item.Forms != nil {
 			name = strings.Join(item.Forms, "` or `")
 		}
-		row := []string{code(name), listing.Sentence(item.Description)}
+		row := []string{code(name), humanize.Sentence(item.Description)}
 		for _, f := range item.Facts {
 			row = append(row, f.Value)
 		}

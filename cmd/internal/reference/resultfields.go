@@ -11,9 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/list/listing"
-
 	"nines/analysis/report"
+	"nines/internal/humanize"
 	"nines/results"
 )
 
@@ -81,7 +80,7 @@ func (w *fieldWriter) summaryCSV() {
 	w.page.paragraph("One row per trial. A trial that ran in [several parts](../measurement.md#repeated-faults) has a row for each. An empty cell means that the trial has no such value.")
 	var rows [][]string
 	for _, c := range report.SummaryColumns() {
-		rows = append(rows, []string{code(c.Name), listing.Sentence(c.Doc)})
+		rows = append(rows, []string{code(c.Name), humanize.Sentence(c.Doc)})
 	}
 	w.page.table([]string{"Column", "Description"}, rows)
 }

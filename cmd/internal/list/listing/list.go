@@ -90,7 +90,7 @@ func (w *Writer) overview(t *Topic) {
 			room := max(20, w.Width-indent-column)
 			summary := item.Summary()
 			if t.Whole {
-				summary = Sentence(item.Description)
+				summary = humanize.Sentence(item.Description)
 			} else if utf8.RuneCountInString(summary) > room {
 				summary = strings.TrimRight(humanize.Wrap(summary, room-1)[0], ",;:") + "…"
 			}

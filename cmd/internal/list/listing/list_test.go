@@ -10,6 +10,7 @@ import (
 	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/chaos"
+	"nines/internal/humanize"
 	"nines/testbed/support/golden"
 	"nines/workloads"
 )
@@ -88,7 +89,7 @@ func TestCommonMetricsAreFewAndWhole(t *testing.T) {
 	}
 	text := unwrapped(printed(t, "metrics", ""))
 	for _, item := range common.items() {
-		if !strings.Contains(text, Sentence(item.Description)) {
+		if !strings.Contains(text, humanize.Sentence(item.Description)) {
 			t.Errorf("the description of %s is not whole:\n%s", item.Name, text)
 		}
 	}

@@ -36,11 +36,3 @@ func (w *Writer) Row(indent, column int, name, text string) {
 	}
 	w.Text.WriteString(strings.Join(lines, "\n"+rest) + "\n")
 }
-
-// Sentence ends a definition with a full stop, and capitalizes it unless it starts with an identifier.
-func Sentence(text string) string {
-	if first, _, _ := strings.Cut(text, " "); strings.Trim(first, "abcdefghijklmnopqrstuvwxyz,") == "" && first != "" {
-		text = strings.ToUpper(text[:1]) + text[1:]
-	}
-	return text + "."
-}
