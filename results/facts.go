@@ -156,6 +156,8 @@ type Facts struct {
 	// Route is how the workload's clients reach the service, such as a proxy, if they do not address
 	// nodes directly. The route then decides which node serves them and when they notice a new leader.
 	Route string `json:"route,omitempty"`
+	// Application is set if the workload went through the user's application. Route is then never empty.
+	Application *Application `json:"application,omitempty"`
 	// Probing means that the load consists only of probes. They have class main, and also measure
 	// outages.
 	Probing bool `json:"probing,omitempty"`
