@@ -31,22 +31,24 @@ type TrialKind struct {
 	election    bool // the workload is leader-election
 	routed      bool // a proxy or a client library chooses the node of each request of the workload
 	watchers    bool // the workload is watchers
+	application bool // the workload went through the user's application
 }
 
 // KindOf returns the kind of a trial. Each trait follows from one field, whose zero value means an ordinary run. So
 // Facts that a program fills only in part have just the traits that they state.
 func KindOf(f *Facts) TrialKind {
 	k := TrialKind{
-		watch:      f.Kind == WatchKind,
-		existing:   f.Host == Endpoints,
-		sandboxed:  f.Host == "sandbox",
-		inProcess:  f.Host == "inproc",
-		probes:     f.Probe != 0,
-		onlyProbes: f.Probing,
-		broker:     f.Object == bench.Messages,
-		election:   f.Object == bench.Election,
-		routed:     f.Route != "",
-		watchers:   f.Object == bench.Watches,
+		watch:       f.Kind == WatchKind,
+		existing:    f.Host == Endpoints,
+		sandboxed:   f.Host == "sandbox",
+		inProcess:   f.Host == "inproc",
+		probes:      f.Probe != 0,
+		onlyProbes:  f.Probing,
+		broker:      f.Object == bench.Messages,
+		election:    f.Object == bench.Election,
+		routed:      f.Route != "",
+		watchers:    f.Object == bench.Watches,
+		application: f.Application != nil,
 	}
 	if e := f.Elsewhere; f.Kind == ImportKind && e != nil {
 		k.imported = true
@@ -134,6 +136,9 @@ func (k TrialKind) NodeOf(s *bench.Sample) uint16 {
 // LoadChoosesNodes reports whether each request of the workload went to the node that the load chose for it. A route
 // chooses by itself, and so does the client of a lock's holder.
 func (k TrialKind) LoadChoosesNodes() bool { return !k.routed && !k.election }
+
+// HasApplication reports whether the workload went through the user's application, and only the probes to the nodes.
+func (k TrialKind) HasApplication() bool { return k.application }
 
 // HasWatchers reports whether the history has the events of watched keys. It has nothing to do with nines watch.
 func (k TrialKind) HasWatchers() bool { return k.watchers }

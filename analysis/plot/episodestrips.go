@@ -116,7 +116,10 @@ func (p *panel) addLanes() {
 	t := p.shown.Trial
 	p.lanes = shardLanes(t, p.shown.Episode)
 	if t.Gaps.Measured && p.lanes == nil {
-		p.lanes = append(p.lanes, outageLane{"cluster", true, t.Gaps.List})
+		p.lanes = append(p.lanes, outageLane{serviceLabel(t), true, t.Gaps.List})
+	}
+	if t.Application != nil {
+		p.lanes = slices.Insert(p.lanes, 0, outageLane{applicationLabel, true, t.Application.List})
 	}
 	for _, n := range t.ByNode {
 		if n.Gaps.Measured {

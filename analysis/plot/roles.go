@@ -12,6 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"nines/analysis"
+	"nines/analysis/internal/metric"
 	"nines/analysis/internal/roles"
 )
 
@@ -27,7 +28,19 @@ const (
 
 // rolesOf returns the lanes of a trial. There are none if it recorded no roles.
 func rolesOf(t *analysis.Summary) roleLanes {
-	return slices.Concat(t.Roles[:min(len(t.Roles), maxRoleLanes)], contenderLanes(t))
+	lanes := slices.Concat(t.Roles[:min(len(t.Roles), maxRoleLanes)], contenderLanes(t))
+	if t.Application == nil {
+		return lanes
+	}
+	return slices.Insert(lanes, 0, downLane(applicationLabel, t.Application), downLane(serviceLabel(t), metric.WriteProbes.In(t)))
+}
+
+func downLane(name string, outages *analysis.Outages) analysis.NodeRoles {
+	lane := analysis.NodeRoles{Node: name}
+	for _, o := range outages.List {
+		lane.Spans = append(lane.Spans, analysis.RoleSpan{From: o.Start, To: o.Start + o.Length, Role: analysis.RoleDown})
+	}
+	return lane
 }
 
 // roleHolds is the role of a contender that believes that it holds the lock.

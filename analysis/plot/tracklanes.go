@@ -78,11 +78,10 @@ func (l *trackLanes) addNode(node string) {
 func (l *trackLanes) addCluster() {
 	t := l.trial
 	if t.Gaps.Measured {
-		name := "cluster"
-		if t.Holders != nil { // the servers may be up while no holder works
-			name = "app"
-		}
-		l.addService(name, &t.Gaps)
+		l.addService(serviceLabel(t), &t.Gaps)
+	}
+	if t.Gaps.Measured && t.Application != nil { // the application fails while the database serves only reads
+		l.outages("one-kind", outagesOfOneKind(&t.Gaps, metric.WriteProbes.In(t), metric.ReadProbes.In(t)), wholeLane)
 	}
 	for _, node := range t.Facts.Nodes[:min(len(t.Facts.Nodes), maxRoleLanes)] {
 		l.addNode(node)
@@ -99,6 +98,19 @@ func (l *trackLanes) addCluster() {
 			l.outages("behind", n.Behind.List, wholeLane)
 		}
 	}
+}
+
+const applicationLabel = "app"
+
+// serviceLabel names the lane of the full outages.
+func serviceLabel(t *analysis.Summary) string {
+	switch {
+	case t.Holders != nil: // the servers may be up while no holder works
+		return applicationLabel
+	case t.Application != nil:
+		return "database"
+	}
+	return "cluster"
 }
 
 func watcherLabel(node string) string { return node + " watch" }
@@ -120,7 +132,7 @@ func (l *trackLanes) addShards() {
 		shard := &t.ByShard[i]
 		if shard.Gaps.Measured {
 			l.addService(shardLabel(t, shard), &shard.Gaps)
-			oneKind := outagesOfOneKind(shard)
+			oneKind := outagesOfOneKind(&shard.Gaps, &shard.Writes, &shard.Reads)
 			l.outages("one-kind", oneKind, wholeLane)
 			l.servesExcept(slices.Concat(shard.Gaps.List, metric.Unobserved(&shard.Gaps), oneKind))
 		}
@@ -164,10 +176,10 @@ func shardLabel(t *analysis.Summary, shard *analysis.ShardOut) string {
 }
 
 // outagesOfOneKind returns the outages of reads or of writes that a full outage does not explain.
-func outagesOfOneKind(shard *analysis.ShardOut) (all []analysis.Outage) {
-	for _, kind := range []*analysis.Outages{&shard.Writes, &shard.Reads} {
+func outagesOfOneKind(full *analysis.Outages, kinds ...*analysis.Outages) (all []analysis.Outage) {
+	for _, kind := range kinds {
 		for _, o := range kind.List {
-			if !metric.Explains(shard.Gaps.List, o, kind.Threshold) {
+			if !metric.Explains(full.List, o, kind.Threshold) {
 				all = append(all, o)
 			}
 		}

@@ -18,6 +18,9 @@ import (
 func nodesTrack(t *analysis.Summary, faults []span, s Scales) (Track, bool) {
 	c := Track{Kind: "nodes", Title: "Node roles and availability", Seconds: s.seconds, PerSecond: 1000, Unit: 1}
 	lanes := trackLanes{trial: t, end: analysis.MS(s.seconds * 1000), paths: map[string]*strings.Builder{}}
+	if t.Application != nil {
+		lanes.addService(applicationLabel, t.Application)
+	}
 	if len(t.ByShard) > 0 {
 		c.Title = "Shards and node roles"
 		lanes.addShards()
@@ -78,6 +81,9 @@ func nodesAlt(t *analysis.Summary) string {
 		says = "Full outages: " + joinFirstFew(out) + "."
 	case !t.Gaps.Measured:
 		says = "The role of each node."
+	}
+	if a := t.Application; a != nil && a.Count > 0 {
+		says += " The application was down for " + Time(a.Total) + "."
 	}
 	if len(led) > 0 {
 		says += " Leaders: " + joinFirstFew(led) + "."

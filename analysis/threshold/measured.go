@@ -89,6 +89,7 @@ func (p *PlannedTrial) loadRequirements() []requirement {
 		{metric.WorkloadReads, !p.NoReads, "not measured, because the workload has no reads outside transactions: use latency_p99 or the like"},
 		{metric.WorkloadWrites, !p.NoWrites, "not measured, because the workload has no writes outside transactions: use latency_p99 or the like"},
 		{metric.Probes, probed, noProbes},
+		{metric.KeyedApplication, kind.HasApplication() && f.Application.Keyed, "measured only for an application whose write and read carry {{.Key}} and {{.Value}}"},
 		// A broker needs no probes for this, because every message is unique.
 		{metric.UniqueWrites, probed || kind.UsesBroker(), noProbes},
 		{metric.UniqueWrites, f.Once || kind.UsesBroker(), "measured only if " + writeOnce},
@@ -119,7 +120,7 @@ func (p *PlannedTrial) systemRequirements() []requirement {
 		{metric.Replicas, !unreplicatedShards && !oneNode, "measured only for a system with replicas" + notThis},
 		{metric.SeveralNodes, !oneNode, "measured only for a system with several nodes" + notThis},
 		{metric.WeakReads, mayReadStale && readsKeys, "measured only for reads of single keys that need not be linearizable: use 'verdict = ok'"},
-		{metric.Route, f.Route != "", "measured only for a system with a route, such as a proxy" + notThis},
+		{metric.Route, f.Route != "", "measured only with an application, or for a system with a route such as a proxy" + notThis},
 		{metric.RealTime, !f.Virtual, "not measured in virtual time: use --time real"},
 		{metric.CPUModel, f.CPUModel != nil, "measured only if CPU time is modeled: set time: virtual and cpu.model: go-tcp"},
 		{metric.ServerProcesses, !existing && !kind.InProcess(), "measured only for server processes that nines starts" + notThis},

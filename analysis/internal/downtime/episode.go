@@ -67,9 +67,12 @@ type Episode struct {
 
 	Outcome Outcome `json:"outcome"`
 
-	// OutApplication is the total time in which no workload operation succeeded: see
-	// [Result].Application.
+	// OutApplication is the total time in which the workload was not served: see [Result].Application. OutBoth is the
+	// part of it in which the service accepted no writes either.
 	OutApplication *Stretches `json:"out_application,omitempty"`
+	OutBoth        number.MS  `json:"out_both_ms,omitempty"`
+	// Instances are those of the application on which, or on whose links, the fault acted.
+	Instances []string `json:"instances,omitempty"`
 	// SilentlyBehind is the time in which a watcher lacked an acknowledged write, and had no error.
 	SilentlyBehind *Stretches `json:"silently_behind,omitempty"`
 

@@ -38,10 +38,7 @@ func (t *trial) episodes(whole Probes) []Episode {
 		e.Persists = t.persists(f) && !(e.Unready && t.onlySlows(f)) // a slowdown does not explain an outage that preceded it
 		e.PlannedOutage = e.Persists && t.plansOutage(f, faults)
 		t.chargeOperations(e, f, p)
-		if p.application.gaps.Measured {
-			out, _, _ := downtimeOf([]outages{p.application}, f)
-			e.OutApplication = &out
-		}
+		t.addApplication(e, f, p)
 		t.recover(f, base, e)
 		if !t.ClientFailed() {
 			e.Lasting = t.lasting(f, base, e)

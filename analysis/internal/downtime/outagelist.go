@@ -167,6 +167,14 @@ func ElapsedAt(o *Outages, at number.MS) number.MS {
 	return 0
 }
 
+// LastIn returns the last outage that overlaps a period. Its length is 0 if there is none.
+func LastIn(o *Outages, from, to number.MS) (last Outage) {
+	if in := o.overlapping(from, to); len(in) > 0 {
+		return in[len(in)-1]
+	}
+	return last
+}
+
 // UnprobedIn returns for how much of the counted outages of a period it is unknown how a punctual request would have ended.
 func UnprobedIn(o *Outages, from, to number.MS) (total number.MS) {
 	for _, g := range o.List {

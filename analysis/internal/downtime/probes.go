@@ -29,6 +29,8 @@ type probeStream struct {
 	discounted func(*bench.Sample) bool
 	sharded    bool
 	others     successes
+	// anyInstance means that the requests form one series, because a balancer may have chosen any instance for them.
+	anyInstance bool
 }
 
 func (t *trial) newStream(c outage.Cadence, probes record.Ops, discounted func(*bench.Sample) bool) *probeStream {
@@ -175,7 +177,9 @@ func (st *probeStream) resultOf(s *bench.Sample) probeResult {
 	if st.sharded {
 		owner = shard.OfProbe(s.Key)
 	}
-	p.series = outage.SeriesOf(int(s.Node), owner, bench.KindWrites(s.Kind))
+	if !st.anyInstance {
+		p.series = outage.SeriesOf(int(s.Node), owner, bench.KindWrites(s.Kind))
+	}
 	switch {
 	case p.outcome == outage.Unsent:
 		p.lag, p.done = 0, s.Due

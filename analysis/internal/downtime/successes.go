@@ -18,9 +18,10 @@ type successes struct {
 }
 
 // successesByKind returns the successes of all requests, of reads and of writes. A sharded system has none, because
-// nothing says which shard served a request. Neither has a trial with load agents, whose clocks differ from the probes'.
+// nothing says which shard served a request. Neither has a trial with load agents, whose clocks differ from the probes',
+// or with an application, which can respond without the service.
 func (t *trial) successesByKind() (all, reads, writes successes) {
-	if t.Facts.Probing || t.Facts.Guarantees.Partitioned || len(t.Facts.Agents) > 0 {
+	if t.Facts.Probing || t.Facts.Guarantees.Partitioned || len(t.Facts.Agents) > 0 || t.Kind().HasApplication() {
 		return all, reads, writes
 	}
 	intents := t.Intents()

@@ -13,12 +13,12 @@ import (
 // Probes use keys of their own, so they pass while the workload waits for a lock, for a conflicting command or in a
 // queue. The workload's requests are therefore further streams of the meter. Their outages complete those of the
 // probes, whose values stay as they are wherever both agree. The results by shard and by node are those of the probes
-// alone.
+// alone. So are all results behind the user's application, whose requests may fail or succeed without the service.
 
 // addWorkload adds what only the workload saw to the outages of the cluster, of reads and of writes.
 func (t *trial) addWorkload(p *Probes) {
 	hasBoth := p.cluster[0].gaps.Measured && !t.Facts.Probing && !record.UsesTraffic(&t.Facts)
-	if !hasBoth {
+	if !hasBoth || t.Kind().HasApplication() {
 		return
 	}
 	usual := t.usualLatency(t.Workload)

@@ -60,8 +60,9 @@ const lastResponse = 100 * time.Millisecond
 
 // A restart is a part of a fault that ends the processes of some nodes.
 type restart struct {
-	nodes []string      // empty if they are unknown
-	until time.Duration // it cannot have lost a write that was acknowledged later
+	nodes         []string      // empty if they are unknown
+	until         time.Duration // it cannot have lost a write that was acknowledged later
+	ofApplication bool          // it ends instances, which can lose only what they acknowledged
 }
 
 func (t *Fates) collectRestarts() [][]restart {
@@ -76,7 +77,7 @@ func (t *Fates) collectRestarts() [][]restart {
 			if p.Effect != bench.EffectStopped { // it may end them at any time, or repeatedly
 				last = max(last, min(p.To, t.End))
 			}
-			all[i] = append(all[i], restart{nodes: p.Nodes, until: last + lastResponse})
+			all[i] = append(all[i], restart{nodes: p.Nodes, until: last + lastResponse, ofApplication: len(p.Instances) > 0})
 		}
 	}
 	return all
@@ -85,7 +86,7 @@ func (t *Fates) collectRestarts() [][]restart {
 // restartsAfter returns the restarts of a fault that can have lost a write, if the write went to a shard.
 func (t *Fates) restartsAfter(write *bench.Sample, fault, shard int) (found []restart) {
 	for _, r := range t.restarts()[fault] {
-		if write.Done <= r.until && t.MayHit(r.nodes, shard) {
+		if write.Done <= r.until && t.MayHit(r.nodes, shard) && (!r.ofApplication || record.ThroughApplication(&t.Facts, write)) {
 			found = append(found, r)
 		}
 	}

@@ -56,7 +56,7 @@ type Writes struct {
 	Before  int `json:"lost_before,omitempty"`
 	Deposed int `json:"lost_deposed,omitempty"`
 	Queued  int `json:"lost_queued,omitempty"`
-	// Workload is the part of Lost, and of Acknowledged, that are not probes.
+	// Workload is the part of Lost that are not probes. Acknowledged has them too, and an application's other writes.
 	Workload int `json:"lost_workload,omitempty"`
 	// Ambiguous is the part of Lost that several faults could have lost. Such a write counts for the first of them,
 	// and is in AlsoPossible of the others.
@@ -137,12 +137,16 @@ func (t *Fates) writeOf(key uint64) *onceWritten {
 	return &t.once[i]
 }
 
-// compareFinalReads finds the fate of each key that probes wrote, unless they overwrote keys.
+// compareFinalReads finds the fate of each key that probes wrote, unless they overwrote keys. The keys that were written
+// once through an application count too.
 func (t *Fates) compareFinalReads() {
 	if !t.Facts.Once || t.Kind().UsesBroker() {
 		return
 	}
-	writes := record.Select(&t.Input, func(s *bench.Sample) bool { return t.IsProbe(s) && s.Kind == bench.Write })
+	isKeyed := func(s *bench.Sample) bool { return record.ThroughApplication(&t.Facts, s) && t.Facts.Application.Keyed }
+	writes := record.Select(&t.Input, func(s *bench.Sample) bool {
+		return (t.IsProbe(s) || isKeyed(s) && s.Class != bench.Attempt) && s.Kind == bench.Write
+	})
 	t.once = make([]onceWritten, 0, writes.Len())
 	for s := range writes.All {
 		w := onceWritten{key: s.Key, acknowledged: bench.Never, node: s.Node}
@@ -152,6 +156,9 @@ func (t *Fates) compareFinalReads() {
 		t.once = append(t.once, w)
 	}
 	slices.SortFunc(t.once, func(a, b onceWritten) int { return cmp.Compare(a.key, b.key) })
+	if t.Kind().HasApplication() {
+		t.once = withoutOverwritten(t.once)
+	}
 	for s := range t.Each {
 		if s.Class != bench.Final || s.Outcome != bench.OK {
 			continue
@@ -166,10 +173,21 @@ func (t *Fates) compareFinalReads() {
 	}
 	t.onceLost = make(map[uint64]fate)
 	for s := range writes.All {
-		if s.Outcome == bench.OK && t.writeOf(s.Key).end == missing {
-			t.onceLost[s.Key] = fate{acknowledged: s.Done, end: missing, write: new(*s), lostTo: t.causeOf(s)}
+		if w := t.writeOf(s.Key); s.Outcome == bench.OK && w != nil && w.end == missing {
+			t.onceLost[s.Key] = fate{acknowledged: s.Done, end: missing, write: new(*s), lostTo: t.causeOf(s), ofWorkload: isKeyed(s)}
 		}
 	}
+}
+
+// withoutOverwritten removes the keys that a sorted list has several times.
+func withoutOverwritten(all []onceWritten) []onceWritten {
+	kept := make([]onceWritten, 0, len(all))
+	for i, w := range all {
+		if (i == 0 || all[i-1].key != w.key) && (i+1 == len(all) || all[i+1].key != w.key) {
+			kept = append(kept, w)
+		}
+	}
+	return kept
 }
 
 // LostAfterFault reports whether a probe is a write that was acknowledged after the start of the fault that lost it.

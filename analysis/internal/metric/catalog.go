@@ -13,7 +13,7 @@ import (
 )
 
 var catalog = sync.OnceValue(func() []Metric {
-	all := slices.Concat(requests(), latencies(), timesOfAllRequests(), serviceLevels(), duringFaults(), outages(), anyKind(), recovery(),
+	all := slices.Concat(requests(), latencies(), timesOfAllRequests(), serviceLevels(), duringFaults(), outages(), application(), anyKind(), recovery(),
 		redundancyMetrics(), operations(), wrongResults(), messages(), holders(), watchers(), transactions(), inDoubt(), tuning(), costs())
 	for i, m := range all {
 		m.Group = cmp.Or(m.Group, flaws.All)

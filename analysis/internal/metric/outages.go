@@ -15,26 +15,24 @@ import (
 
 // The metrics of outages that code refers to.
 const (
-	WriteDowntime       ID = "write_downtime_ms"
-	ReadDowntime        ID = "read_downtime_ms"
-	Downtime            ID = "full_downtime_ms"
-	Outages             ID = "gaps"
-	TotalDowntime       ID = "gap_total_ms"
-	LongestOutage       ID = "gap_max_ms"
-	SLOOutage           ID = "slo_outage_ms"
-	WriteSLOOutage      ID = "write_slo_outage_ms"
-	ApplicationDowntime ID = "application_downtime_ms"
-	ConnectDowntime     ID = "connect_downtime_ms"
-	PartialOutage       ID = "partial_outage_ms"
-	PartialOutageShare  ID = "partial_outage_share"
+	WriteDowntime      ID = "write_downtime_ms"
+	ReadDowntime       ID = "read_downtime_ms"
+	Downtime           ID = "full_downtime_ms"
+	Outages            ID = "gaps"
+	TotalDowntime      ID = "gap_total_ms"
+	LongestOutage      ID = "gap_max_ms"
+	SLOOutage          ID = "slo_outage_ms"
+	WriteSLOOutage     ID = "write_slo_outage_ms"
+	ConnectDowntime    ID = "connect_downtime_ms"
+	PartialOutage      ID = "partial_outage_ms"
+	PartialOutageShare ID = "partial_outage_share"
 )
 
 // outages declares the time in which a stream of requests failed.
 func outages() []Metric {
 	const (
-		full    = "no probe, or no request of the workload, succeeded"
-		late    = "the system was down, or no probe succeeded within the deadline"
-		byRoute = "no workload operation succeeded, if clients reach the service through a route such as a proxy"
+		full = "no probe, or no request of the workload, succeeded"
+		late = "the system was down, or no probe succeeded within the deadline"
 	)
 	return []Metric{
 		writeDowntime(),
@@ -55,16 +53,6 @@ func outages() []Metric {
 		AllProbesInSLO.declare(LongestLength, Metric{ID: "longest_slo_outage_ms", Bench: "slo-outage-max-ms",
 			Definition: "the longest period in which " + late}),
 		writeSLOOutage(),
-		RoutedRequests.declare(TotalLength, Metric{ID: ApplicationDowntime, Missing: NotApplicable,
-			Definition: "total time in which " + byRoute + untilNext,
-			Episode: RoutedRequests.sinceInjection(func(e *Episode) Sample {
-				if e.OutApplication == nil {
-					return None()
-				}
-				return totalOf(*e.OutApplication)
-			})}),
-		RoutedRequests.declare(LongestLength, Metric{ID: "longest_application_outage_ms",
-			Definition: "the longest period in which " + byRoute}),
 		{ID: ConnectDowntime, Unit: Milliseconds, Better: results.Less, Group: flaws.Downtime,
 			Join:       Added,
 			Requires:   ExistingCluster,

@@ -19,7 +19,7 @@ const (
 	WriteProbes
 	AllProbesInSLO // only a success within the deadline ends an outage
 	WriteProbesInSLO
-	RoutedRequests // the workload, if it reaches the service through a route
+	RoutedRequests // the workload, if it reaches the service through a route or an application
 	WatchedWrites  // the acknowledged writes, until every watcher has them or an error
 	AnyKind        // down while reads, writes or new connections are
 )

@@ -83,6 +83,8 @@ func (m Metric) growingAtHealing() func(*Episode) bool {
 				return !slices.Contains(e.Nodes, n.Node) && e.lastedUntilHealed(&n.Gaps, 0)
 			})
 		}
+	case AddedDowntime:
+		return func(e *Episode) bool { return RoutedRequests.downUntilHealed(e) && !WriteProbes.downUntilHealed(e) }
 	case PartialOutage:
 		return func(e *Episode) bool {
 			return partialOutage(e.Trial, float64(e.Start), float64(min(e.Healed(), e.Until))).censored

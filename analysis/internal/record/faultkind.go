@@ -8,10 +8,11 @@ import (
 	"nines/results/measure/faultrecord"
 )
 
-// FaultClasses returns the class of each part of an injected fault. A fault with a name from another tool has none.
+// FaultClasses returns the class of each part of an injected fault. A fault with a name from another tool has none,
+// and neither has one on the application, which leaves the nodes alone.
 func FaultClasses(f *bench.Interval) (classes []bench.FaultClass) {
 	for _, p := range faultrecord.Own(f) {
-		if p.Kind != "" {
+		if p.Kind != "" && len(p.Instances) == 0 {
 			classes = append(classes, p.Class())
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"nines/bench"
 	"nines/results"
 	"nines/results/measure/nodestate"
+	"nines/results/measure/shard"
 )
 
 // A Trial is an [Input] with its faults and leaders in order.
@@ -83,6 +84,12 @@ func (t *Trial) FinalReadsMayLag() bool {
 // IsProbe reports whether the operation measures outages.
 func (t *Trial) IsProbe(s *bench.Sample) bool {
 	return s.Class == t.Facts.ProbeClass()
+}
+
+// ThroughApplication reports whether an operation was a request to the user's application. The probes, and the final
+// reads of their keys, go to the nodes.
+func ThroughApplication(f *results.Facts, s *bench.Sample) bool {
+	return f.Application != nil && s.Class != bench.Probe && s.Key < shard.ProbeKey(0)
 }
 
 // UsesTraffic reports whether a trial's outages are derived from its workload.

@@ -78,7 +78,9 @@ func provenLoss(s *view.System) []Message {
 		m.Text = messageLoss(s.Name, writes) + lossTiming(writes, s.Facts().Abandon)
 	case lost.Estimate > 0:
 		m.Text = fmt.Sprintf("%s lost %.0f of %.0f acknowledged writes.", s.Name, lost.Estimate, lost.Base)
-		if n := writes.Workload; n > 0 && float64(writes.Lost) == lost.Estimate {
+		if s.Facts().Application != nil && float64(writes.Lost) == lost.Estimate {
+			m.Text = applicationLoss(s.Name, writes)
+		} else if n := writes.Workload; n > 0 && float64(writes.Lost) == lost.Estimate {
 			m.Text = fmt.Sprintf("%s lost %s: %d of %d probe writes, and at least %d of the workload.",
 				s.Name, humanize.Count(writes.Lost, "acknowledged write"), writes.Lost-n, writes.Acknowledged-n, n)
 		}

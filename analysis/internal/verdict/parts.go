@@ -39,6 +39,8 @@ type parts struct {
 	err     error           // the error from divide
 	checked int             // operations that the last check examined
 	others  int             // samples of watchers and of beliefs, which are in no part, and are checked as a whole
+
+	isOnKeys func(*bench.Sample) bool // selects the samples of the parts; nil selects all
 }
 
 // A part is some operations that are checked together.
@@ -72,7 +74,7 @@ func (p *parts) divide() error {
 	}
 	p.err = results.EachSamples(p.record, func(group []bench.Sample) error {
 		for i := range group {
-			if !isOnKeys(&group[i]) {
+			if p.isOnKeys != nil && !p.isOnKeys(&group[i]) {
 				p.others++
 				continue
 			}

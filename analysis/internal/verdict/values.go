@@ -107,7 +107,7 @@ func (t *trial) authorityOf(read *bench.Sample) (leader record.LeaderTerm, ok bo
 		return record.LeaderTerm{From: read.Sent}, !t.FinalReadsMayLag()
 	}
 	leader, ok = t.leaderOf(read)
-	return leader, ok && t.Facts.Guarantees.LeaderReads
+	return leader, ok && t.Facts.Guarantees.LeaderReads && !record.ThroughApplication(&t.Facts, read) // it may have a cache
 }
 
 // hadCaughtUp reports whether the authoritative copy was complete when a read was sent. Until it acknowledges
@@ -143,7 +143,7 @@ func (t *trial) firstWritesOfLeaders() map[record.LeaderTerm]time.Duration {
 	}
 	first := map[record.LeaderTerm]time.Duration{}
 	for s := range t.Each {
-		if s.Outcome != bench.OK || !record.MayHaveWritten(s) {
+		if s.Outcome != bench.OK || !record.MayHaveWritten(s) || record.ThroughApplication(&t.Facts, s) {
 			continue
 		}
 		if leader, ok := t.leaderOf(s); ok && (first[leader] == 0 || s.Done < first[leader]) {

@@ -37,16 +37,21 @@ type trial struct {
 func newTrial(recorded *loss.Fates) *trial {
 	t := &trial{Trial: *recorded.Trial, messages: recorded.Messages, events: recorded.WatchEvents, causeOfLoss: recorded.Cause}
 	t.beliefs = t.BeliefSamples()
-	if t.events != nil || t.beliefs != nil {
-		t.Samples = slices.DeleteFunc(slices.Clone(t.Samples), func(s bench.Sample) bool { return !isOnKeys(&s) })
+	if t.events != nil || t.beliefs != nil || t.Kind().HasApplication() {
+		t.Samples = slices.DeleteFunc(slices.Clone(t.Samples), func(s bench.Sample) bool { return !t.isOnKeys(&s) })
 	}
 	t.firstWrites = t.firstWritesOfLeaders()
 	return t.withClockErrors()
 }
 
 // isOnKeys reports whether the checks of keys need a sample. They need none of the watchers, whose markers follow the
-// final reads, and none of the contenders' beliefs.
-func isOnKeys(s *bench.Sample) bool { return s.Class != bench.Delivery && !bench.RecordsBelief(s) }
+// final reads, none of the contenders' beliefs, and no request to an application that carried no key and value.
+func (t *trial) isOnKeys(s *bench.Sample) bool {
+	if record.ThroughApplication(&t.Facts, s) {
+		return t.Facts.Application.Keyed
+	}
+	return s.Class != bench.Delivery && !bench.RecordsBelief(s)
+}
 
 // Of checks a trial.
 func Of(recorded *loss.Fates) Result {
@@ -54,6 +59,7 @@ func Of(recorded *loss.Fates) Result {
 	if file, long := t.File(); long {
 		t.parts = newParts(file.Path, file.Operations, file.PartSize)
 		t.parts.agents = t.Facts.Agents
+		t.parts.isOnKeys = t.isOnKeys
 		defer t.parts.close()
 	}
 	scratch := *t // the checks of a long trial replace its samples with a witness
