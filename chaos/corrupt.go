@@ -97,7 +97,7 @@ func (c *corruptedNodes) awaitNodes(ctx context.Context) error {
 func (c *corruptedNodes) refusal(err error) releaseResult {
 	c.refused = true
 	reason, _, _ := strings.Cut(err.Error(), "\n")
-	return releaseResult{text: "and it did not come back: " + strings.TrimSuffix(reason, "; before that:")}
+	return releaseResult{text: "and it did not come back: " + strings.TrimSuffix(reason, "; last output:")}
 }
 
 func (c *corruptedNodes) Evidence() string {

@@ -147,7 +147,7 @@ func TestRefusalToStartAfterCorruptionIsAResult(t *testing.T) {
 	bubble(t, 3, func(t *testing.T, f *fake) {
 		f.fail = func(what, node string, _ int) error {
 			if what == "restart" && node == "n2" {
-				return errors.New("crc mismatch; before that:\n  opening the log")
+				return errors.New("crc mismatch; last output:\n  opening the log")
 			}
 			return nil
 		}

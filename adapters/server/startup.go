@@ -234,7 +234,8 @@ func (n *node) fullLogLine() string { return "\n  " + strings.TrimPrefix(n.logHi
 
 // describe shows the command and its last output, as a suffix for an error.
 func (p launch) describe() string {
-	text, lines := "\n  command: "+host.QuoteArgs(p.argv), p.log.lastLines()
+	text := "\n  command: " + host.QuoteArgs(p.argv)
+	_, lines := p.log.explain()
 	if len(lines) == 0 {
 		return text + "\n  it printed nothing"
 	}

@@ -19,12 +19,11 @@ func (s *Secrets) Message(text string) string {
 	})
 }
 
-var (
-	// quoteLabel begins a line with which a message quotes a node's command or its log.
-	quoteLabel = regexp.MustCompile(`^ *(?:command|log): `)
-	// quoteHeading ends a line below which a message quotes a log, with deeper indentation.
-	quoteHeading = regexp.MustCompile(`(?:last output|before that):$`)
-)
+// quoteLabel begins a line with which a message quotes a node's command or its log.
+var quoteLabel = regexp.MustCompile(`^ *(?:command|log): `)
+
+// quoteHeading ends a line below which a message quotes a log, with deeper indentation.
+const quoteHeading = "last output:"
 
 // inQuotedLine reports whether a span is in a line that a message quotes.
 func inQuotedLine(text string, at span) bool {
@@ -36,7 +35,7 @@ func inQuotedLine(text string, at span) bool {
 	for depth := indent(text[start:]); depth > 0 && start > 0; {
 		end := start - 1
 		if start = strings.LastIndexByte(text[:end], '\n') + 1; indent(text[start:end]) < depth {
-			return quoteHeading.MatchString(text[start:end])
+			return strings.HasSuffix(text[start:end], quoteHeading)
 		}
 	}
 	return false

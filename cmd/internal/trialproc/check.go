@@ -22,6 +22,7 @@ import (
 	"nines/chaos"
 	"nines/cmd/internal/check/syscheck"
 	"nines/cmd/internal/console"
+	"nines/internal/command"
 	"nines/results"
 )
 
@@ -90,23 +91,26 @@ type placesSite []host.Place
 func (s placesSite) Places() []host.Place { return s }
 func (placesSite) Close() error           { return nil }
 
-// describeNode returns the commands of a node and the end of its log, as recorded in dir.
+// describeNode returns the commands of a node and an excerpt of its log, as recorded in dir.
 func describeNode(dir, node string) string {
-	const lastLines = 5
 	commands, _ := os.ReadFile(filepath.Join(dir, "config", node, "commands.txt")) // a missing file is shown as empty
 	log, _ := os.ReadFile(filepath.Join(dir, results.NodesDir, node+".log"))
 	var text strings.Builder
 	for line := range strings.Lines(string(commands)) {
 		text.WriteString("command: " + line)
 	}
-	lines := strings.Split(string(log), "\n")
-	for _, line := range lines[max(0, len(lines)-1-lastLines):] {
+	var excerpt command.Excerpt
+	for line := range strings.SplitSeq(string(log), "\n") {
 		if _, message, ok := strings.Cut(line, " msg="); ok {
 			if unquoted, err := strconv.Unquote(message); err == nil {
 				message = unquoted
 			}
-			text.WriteString("log: " + message + "\n")
+			excerpt.Add(message)
 		}
+	}
+	_, lines := excerpt.Lines()
+	for _, line := range lines {
+		text.WriteString("log: " + line + "\n")
 	}
 	return text.String()
 }
