@@ -66,6 +66,7 @@ func Analyze(in Input, opts Options) Summary {
 		Tolerance: tolerance.Of(trial),
 		Thinned:   in.Thinned,
 
+		NewLeaders:           trial.NewLeaders(0, trial.End),
 		UnnecessaryElections: trial.UnnecessaryElections(),
 	}
 	s.setVerdict(checked)
@@ -183,6 +184,7 @@ func (s *Summary) setDowntime(r downtime.Result) {
 	s.Application = r.Application
 	s.Episodes = r.Episodes
 	s.InDoubt = r.InDoubt
+	s.Errors = r.Errors
 }
 
 // setLosses adds the losses of the trial, and those of each fault to its episode.

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"nines/analysis/internal/availability"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/verdict"
 	"nines/results"
@@ -81,9 +82,13 @@ type Summary struct {
 	Under     []Under     `json:"under,omitempty"`     // service before the first fault and during each fault; empty if there are many faults
 	Thinned   *Thinned    `json:"thinned,omitempty"`   // set if the trial was too long to load fully
 
+	// NewLeaders counts those of Changes in which another node took over.
+	NewLeaders *int `json:"new_leaders,omitempty"`
 	// UnnecessaryElections counts those of Changes that replaced a running leader which had a running quorum, and
 	// that no fault asked for.
 	UnnecessaryElections int `json:"unnecessary_elections,omitempty"`
+
+	Errors *downtime.ErrorTime `json:"error_time,omitempty"` // the time in which requests failed; nil without requests
 
 	Responses Responses `json:"responses,omitzero"` // the latency histogram, and the requests that did no work
 

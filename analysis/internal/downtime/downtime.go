@@ -20,6 +20,7 @@ type Result struct {
 	Application *Outages
 	Episodes    []Episode // without their losses and impacts
 	InDoubt     InDoubt
+	Errors      *ErrorTime
 }
 
 // A Stream holds the outages that some of the probes saw.
@@ -67,6 +68,7 @@ func Of(load *record.Load, p Probes, settledAt time.Duration) Result {
 		ByLabel:  p.labels,
 		Episodes: t.episodes(p),
 		InDoubt:  t.inDoubt(t.doubts()),
+		Errors:   t.errorTime(0, t.End),
 	}
 	if p.application.gaps.Measured {
 		r.Application = &p.application.gaps

@@ -84,6 +84,8 @@ type Episode struct {
 	// WithHealing counts those from the start of the injection to the end of healing. Only totals may use it, because
 	// a slow healing would dilute a ratio.
 	WithHealing *record.Counts `json:"requests_with_healing,omitempty"`
+	// Errors is the time in which requests failed, from injection to Until. It is nil without requests.
+	Errors *ErrorTime `json:"error_time,omitempty"`
 
 	// Persists is set if the fault stayed in effect until it was healed, unlike a restart, so that its healing may have
 	// ended an outage.
@@ -213,6 +215,9 @@ func (e *Episode) censor() {
 	}
 	for _, w := range windows {
 		w.Gap.Censored, w.SLO.Censored = true, true
+	}
+	if e.Errors != nil {
+		e.Errors.Censored = true
 	}
 	if f := e.Failover; f != nil && f.Write.After == 0 {
 		f.Write.Censored = true

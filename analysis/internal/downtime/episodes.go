@@ -34,6 +34,7 @@ func (t *trial) episodes(whole Probes) []Episode {
 		e.Requests = new(t.CountsIn(active.From, active.To))
 		e.WithHealing = new(t.CountsIn(f.Start, min(f.End, t.End)))
 		e.Latency = new(speed.LatencyOf(t.DueIn(active.From, active.To)))
+		e.Errors = t.errorTimeOf(f)
 		t.addOutages(e, f, p)
 		e.Persists = t.persists(f) && !(e.Unready && t.onlySlows(f)) // a slowdown does not explain an outage that preceded it
 		e.PlannedOutage = e.Persists && t.plansOutage(f, faults)

@@ -56,7 +56,7 @@ func (m Metric) withMissing(x Sample, s *analysis.Summary, episode *analysis.Epi
 	share := missing / (missing + cmp.Or(x.Base, due))
 	isLength := m.Statistic == TotalLength || m.Statistic == LongestLength
 	switch {
-	case m.ID == PartialOutage: // its bounds have the unobserved time already
+	case m.ID == PartialOutage, m.ID == ErrorTime: // their bounds have the unobserved time already
 		return x.allowingFor(x.Lower, x.Upper+skipped/PartialShare*period/due)
 	case isLength && s.Facts.OmitsFailures(): // a pause that skipped rows leave counts as an outage
 		return x.allowingFor(max(0, x.Lower-skipped*period/due), x.Upper)

@@ -1,14 +1,19 @@
 package metric
 
 import (
+	"math"
+
 	"nines/analysis"
+	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/flaws"
 	"nines/results"
 )
 
-// The metrics by which planned maintenance is judged, besides downtime and lost writes.
+// The metrics by which faults and planned maintenance are judged, besides downtime and lost writes.
 const (
 	FailedRequests    ID = "failed_requests"
+	ErrorTime         ID = "error_time_ms"
+	Failovers         ID = "failovers"
 	LeaderChanges     ID = "leader_changes"
 	OperationDuration ID = "operation_duration_ms"
 )
@@ -29,6 +34,32 @@ func operations() []Metric {
 				x.Value = x.CensoredIf(x.Present() && e.Trial.Thinned != nil) // it counts only the sampled requests
 				return x
 			},
+		},
+		{
+			ID:             ErrorTime,
+			Accumulates:    true,
+			HasBoundColumn: true,
+			NeedsOpenLoop:  true,
+			Unit:           Milliseconds,
+			Better:         results.Less,
+			Group:          flaws.Errors,
+			Join:           Added,
+			Definition:     "total time in which clients got errors: the periods from one failed request to the last that followed closely, by their scheduled send times, without aborts" + untilNext,
+			Trial:          func(s *summary) Sample { return errorTime(s, s.Errors).WithUnobserved(s, 0, math.Inf(1)) },
+			Episode: func(e *Episode) Sample {
+				return errorTime(e.Trial, e.Errors).WithUnobserved(e.Trial, float64(e.Start), float64(e.Until))
+			},
+		},
+		{
+			ID:          Failovers,
+			Requires:    Leader,
+			Accumulates: true,
+			Unit:        Count,
+			Better:      results.Less,
+			Group:       flaws.OutageCount,
+			Definition:  "how often another node took over as leader, which leaves out the re-elections that leader_changes counts" + untilNext,
+			Trial:       func(s *summary) Sample { return ifCounted(s.NewLeaders) },
+			Episode:     func(e *Episode) Sample { return ifCounted(e.Outcome.NewLeaders) },
 		},
 		{
 			ID:          LeaderChanges,
@@ -53,6 +84,20 @@ func operations() []Metric {
 	}
 }
 
+// FailoversWithoutFault counts the failovers of a trial that no injection with an effect accounts for.
+func FailoversWithoutFault(s *analysis.Summary) int {
+	if s.NewLeaders == nil {
+		return 0
+	}
+	n := *s.NewLeaders
+	for _, e := range EpisodesOf(s) {
+		if e.Effective() && e.Outcome.NewLeaders != nil {
+			n -= *e.Outcome.NewLeaders
+		}
+	}
+	return max(0, n)
+}
+
 func ifCounted(n *int) Sample {
 	if n == nil {
 		return None()
@@ -72,6 +117,16 @@ func failedRequests(s *analysis.Summary, c *analysis.Counts) Sample {
 	if e := s.Facts.Elsewhere; e != nil && e.Log != nil {
 		x.Upper += float64(e.Log.FailedChecks)
 	}
+	return x
+}
+
+// errorTime is only a lower bound if the record may lack failures.
+func errorTime(s *analysis.Summary, t *downtime.ErrorTime) Sample {
+	if t == nil || s.Facts.OmitsFailures() && t.Total == 0 {
+		return None()
+	}
+	x := Of(t.Total)
+	x.Value = x.Widened(float64(t.Total-t.Lower), float64(t.Upper-t.Total)).CensoredIf(t.Censored || s.Facts.OmitsFailures() || s.Thinned != nil)
 	return x
 }
 

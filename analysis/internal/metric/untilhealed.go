@@ -89,6 +89,8 @@ func (m Metric) growingAtHealing() func(*Episode) bool {
 		return func(e *Episode) bool {
 			return partialOutage(e.Trial, float64(e.Start), float64(min(e.Healed(), e.Until))).censored
 		}
+	case ErrorTime: // retries can save the last requests of an outage
+		return func(e *Episode) bool { return e.Errors != nil && e.Errors.AtHealing || e.NeverRecovered() }
 	case Recovery:
 		return func(e *Episode) bool { return e.Start+e.Back95 > e.Healed()-e.Trial.BinMS }
 	case InDoubtMax, InDoubtTotal, LockedKeys:
@@ -128,4 +130,15 @@ func (e *Episode) Healed() analysis.MS {
 func (e *Episode) NeverRecovered() bool {
 	isDown := func(st Stream) bool { return st.downUntilHealed(e) }
 	return e.Persists && slices.ContainsFunc([]Stream{AllProbes, ReadProbes, WriteProbes, RoutedRequests}, isDown)
+}
+
+// DownAtEnd reports whether the service was still down when the episode ended, although the fault had been healed.
+func (e *Episode) DownAtEnd() bool {
+	stillDown := e.Outcome.Censored || e.OutApplication != nil && e.OutApplication.Censored
+	return stillDown && e.HadOutage() && e.Healed() < e.Until
+}
+
+// HadOutage reports whether reads, writes or the application were down in the episode.
+func (e *Episode) HadOutage() bool {
+	return e.Out.Count+e.OutReads.Count+e.OutWrites.Count > 0 || e.OutApplication != nil && e.OutApplication.Count > 0
 }

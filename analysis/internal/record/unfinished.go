@@ -1,6 +1,7 @@
 package record
 
 import (
+	"slices"
 	"time"
 
 	"nines/bench"
@@ -24,6 +25,12 @@ func (t *Load) UnfinishedIn(from, to time.Duration) Unfinished {
 	count := func(times []time.Duration) uint64 { return uint64(CountBetween(times, from, to)) }
 	u := &t.unfinished
 	return Unfinished{Overdue: count(u.overdue), Inferred: count(u.inferred), Excused: count(u.excused), Doubtful: count(u.doubtful)}
+}
+
+// IsExcused reports whether a request that did not succeed is no error, because nines did not finish it.
+func (t *Load) IsExcused(s *bench.Sample) bool {
+	_, found := slices.BinarySearch(t.unfinished.excused, s.Due)
+	return found
 }
 
 // ClassifyUnfinished decides how the [Unfinished] requests count. In an outage they lower the success ratio. Outside one

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -66,27 +65,26 @@ func wrapCell(s string, width int) (lines []string) {
 }
 
 // table lays out a table without border lines. If it is too wide, headings wrap first, and then text.
-// The columns that still do not fit continue in a further block, which repeats the key columns, unless the brief
-// texts of cells avoid that.
+// The columns that still do not fit continue in a further block, which repeats the key columns, and
+// so is harder to read. A wide table therefore uses the whole terminal if that saves lines.
 func (t Terminal) table(table *section.Table, g Grid, notes []string) []string {
-	full, blocks := t.tableInBlocks(table, g, notes)
-	if blocks == 1 {
-		return full
-	}
-	g.Rows = slices.Clone(g.Rows)
-	for r := range g.Rows {
-		g.Rows[r] = slices.Clone(g.Rows[r])
-		for i, c := range g.Rows[r] {
-			g.Rows[r][i].Main = cmp.Or(c.Brief, c.Main)
+	lines := t.tableInBlocks(table, g, t.width())
+	if table.Wide && t.whole > t.width() {
+		if wide := t.tableInBlocks(table, g, t.whole); len(wide) < len(lines) {
+			lines = wide
 		}
 	}
-	if brief, fewer := t.tableInBlocks(table, g, notes); fewer < blocks {
-		return brief
+	for _, n := range notes {
+		if n == table.CommandNote {
+			lines = append(lines, oneLine(n))
+			continue
+		}
+		lines = append(lines, t.paragraph(n)...)
 	}
-	return full
+	return lines
 }
 
-func (t Terminal) tableInBlocks(table *section.Table, g Grid, notes []string) (lines []string, blocks int) {
+func (t Terminal) tableInBlocks(table *section.Table, g Grid, width int) (lines []string) {
 	if table.Title != "" {
 		lines = t.paragraph(table.Title)
 	}
@@ -96,14 +94,14 @@ func (t Terminal) tableInBlocks(table *section.Table, g Grid, notes []string) (l
 	if table.Grouped {
 		groups, columns, keys, indent = columns[0].cells, columns[1:], keys-1, "  "
 	}
-	room := t.width() - len(indent)
+	room := width - len(indent)
 	split := fold
 	if table.HeatMap {
 		tighten(columns, room)
 		split = foldEvenly
 	}
 	for i, block := range split(columns, keys, room) {
-		if blocks++; i > 0 {
+		if i > 0 {
 			lines = append(lines, "")
 		}
 		shrink(block, room)
@@ -125,14 +123,7 @@ func (t Terminal) tableInBlocks(table *section.Table, g Grid, notes []string) (l
 			lines = append(lines, t.row(block, r, indent)...)
 		}
 	}
-	for _, n := range notes {
-		if n == table.CommandNote {
-			lines = append(lines, oneLine(n))
-			continue
-		}
-		lines = append(lines, t.paragraph(n)...)
-	}
-	return lines, blocks
+	return lines
 }
 
 func hasText(columns []layoutColumn, row int) bool {

@@ -13,9 +13,11 @@ import (
 )
 
 const (
-	// SummaryWidth is the maximum width of a summary, apart from its warnings. It is fixed so that a
+	// SummaryWidth is the maximum width of a summary, apart from its warnings and wide tables. It is fixed so that a
 	// summary looks the same on a terminal and in a CI log.
 	SummaryWidth = 80
+	// LogWidth is the maximum width of a wide table if the output is not a terminal.
+	LogWidth     = 120
 	screenHeight = 30 // lines in which the summary of a small run should fit
 	minWidth     = 40
 	quoteMark    = "  | "
@@ -27,19 +29,21 @@ type Terminal struct {
 	Colour bool // colour only reinforces the text, and never carries information of its own
 	// Verbose adds evidence and definitions to a summary.
 	Verbose bool
+
+	whole int // the width before a summary reduced it
 }
 
 // A Link names a file or a command that provides more detail.
 type Link struct{ Name, Path string }
 
 // Summary writes a summary, at most [SummaryWidth] wide. Warnings use the whole terminal, so that each
-// can fit on one line. Links are not wrapped, so that they can be copied.
+// can fit on one line, and so does a wide table. Links are not wrapped, so that they can be copied.
 func (t Terminal) Summary(w io.Writer, s section.Summary, links []Link) error {
 	if !t.Verbose {
 		s = s.Brief()
 	}
-	if t.Width <= 0 {
-		t.Width = SummaryWidth
+	if t.whole = t.Width; t.Width <= 0 {
+		t.Width, t.whole = SummaryWidth, LogWidth
 	}
 	warnings := t.messages(s.Warnings)
 	t.Width = min(t.Width, SummaryWidth)

@@ -27,7 +27,6 @@ type Grid struct {
 // A Text is a formatted cell. Numbers are aligned at the end of Main.
 type Text struct {
 	Main, Tail string // Main is the value; Tail has the marks and parentheses that follow it
-	Brief      string // see [section.Cell]
 	Severity   view.Severity
 }
 
@@ -42,7 +41,6 @@ func Format(t *section.Table) Grid {
 		f := formatter{inline: t.Inline || !shared, spread: c.Spread}
 		for r, row := range t.Rows {
 			g.Rows[r] = append(g.Rows[r], f.cell(row[i]))
-			g.Rows[r][i].Brief = row[i].Brief
 		}
 		var qualifiers []string
 		if !f.inline && symbol(unit) != "" {

@@ -137,6 +137,6 @@ func (t *Table) noteQuickCatchUps(systems []*view.System) {
 		}
 	}
 	if longest > 0 {
-		t.note(fmt.Sprintf("Full redundancy was back within %s after healing.", millis(analysis.MS(humanize.RoundUp(longest, 1)))))
+		t.define(fmt.Sprintf("Full redundancy was back within %s after healing.", millis(analysis.MS(humanize.RoundUp(longest, 1)))))
 	}
 }

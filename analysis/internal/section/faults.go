@@ -57,32 +57,6 @@ func byFault(title string, systems []*view.System, faults []view.Fault, shown []
 	return t
 }
 
-// recoveryCell says in how many of the injections behind a downtime the service stayed down until healing.
-func recoveryCell(in view.Injections, downtime metric.Metric) Cell {
-	used, _ := in.Behind(downtime)
-	all := len(used)
-	switch down := len(slices.DeleteFunc(used, func(e metric.Episode) bool { return !e.NeverRecovered() })); down {
-	case 0:
-		return text("")
-	case all:
-		return Cell{Text: "did not recover by itself", Brief: "not by itself", Severity: view.Warning}
-	default:
-		return Cell{Text: fmt.Sprintf("%d of %d did not recover by itself", down, all), Severity: view.Warning}
-	}
-}
-
-// addRecoveries inserts a column of [recoveryCell] after the downtime, unless the service always recovered.
-func (t *Table) addRecoveries(cells []Cell) {
-	if !slices.ContainsFunc(cells, func(c Cell) bool { return c.Text != "" }) {
-		return
-	}
-	at := 1 + slices.IndexFunc(t.Columns, func(c Column) bool { return c.Bars })
-	t.Columns = slices.Insert(t.Columns, at, proseColumn("recovery"))
-	for i := range t.Rows {
-		t.Rows[i] = slices.Insert(t.Rows[i], at, cells[i])
-	}
-}
-
 // faultDetails is a table of every supported fault, without the metrics that were never measured.
 func faultDetails(r *Report, title string, shown []metric.Metric, keep func([]Cell) bool) Table {
 	return byFault(title, r.Run.Systems, r.Run.Faults, named(r.Run, shown...), func(_ *view.System, _ view.Fault, _ view.Injections, cells []Cell) bool {

@@ -1,8 +1,6 @@
 package section
 
 import (
-	"slices"
-
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 )
@@ -17,19 +15,20 @@ func firstWriteCell(in view.Injections) Cell {
 	return Cell{}
 }
 
-func hasValue(c Cell) bool { return c.Value != nil }
-
 // addFirstWrites inserts a column after the write downtime, unless all its cells are blank. It has one cell
 // for each row.
 func (t *Table) addFirstWrites(cells []Cell) {
-	downtime := MetricTerm(metric.WriteDowntime.Metric())
-	at := 1 + slices.IndexFunc(t.Columns, func(c Column) bool { return c.Term == downtime })
-	if at == 0 || !slices.ContainsFunc(cells, hasValue) {
-		return
+	if at := t.after(metric.WriteDowntime.Metric()); at > 0 && t.insert(at, metricColumn(metric.FirstWrite.Metric()), cells) {
+		t.define(firstWriteNote)
 	}
-	t.Columns = slices.Insert(t.Columns, at, metricColumn(metric.FirstWrite.Metric()))
-	for i := range t.Rows {
-		t.Rows[i] = slices.Insert(t.Rows[i], at, cells[i])
+}
+
+// after returns the index that follows the columns of a metric, or 0 if it has none.
+func (t *Table) after(m metric.Metric) (at int) {
+	for i, c := range t.Columns {
+		if c.metric == m.Label {
+			at = i + 1
+		}
 	}
-	t.define(firstWriteNote)
+	return at
 }

@@ -33,10 +33,11 @@ func maintenanceOverview(run *view.Run, systems []*view.System, faults []view.Fa
 		return Table{}
 	}
 	downtime := run.DowntimeMetric().Metric()
-	shown := slices.DeleteFunc(faultMetrics(run, systems, faults), func(m metric.Metric) bool {
-		return m.ID == metric.ErrorRate || m.ID == metric.PartialOutage // the failed requests stand for both
-	})
-	shown = append(shown, metrics(metric.FailedRequests, metric.LeaderChanges, metric.OperationDuration, metric.FullRedundancy)...)
+	shown := downtimeMetrics(run, systems, faults)
+	if !hasHolders(run) && !hasMessages(run) {
+		shown = append(shown, goodRequests(), metric.LatencyP99.Metric())
+	}
+	shown = slices.Concat(shown, lossMetrics(run, systems), []metric.Metric{metric.FailedRequests.Metric(), totalFailovers()}, metrics(metric.OperationDuration, metric.FullRedundancy))
 	var costliest, otherShards []Cell
 	t := byFault("Planned maintenance", systems, faults, shown, func(s *view.System, f view.Fault, in view.Injections, cells []Cell) bool {
 		cells[0].Best = run.Wins(s, downtime.ID, f)
@@ -47,14 +48,14 @@ func maintenanceOverview(run *view.Run, systems []*view.System, faults []view.Fa
 		otherShards = append(otherShards, value(in.Value(downtime.OfOtherShards())))
 		return true
 	})
-	t.Inline = true
+	t.Inline, t.Wide = true, true
 	first := t.Keys + 1
 	for i := range shown {
 		t.Columns[first+i].Spread = EstimateOnly
 	}
 	t.Columns[first].Spread = IntervalOrRange
 	t.Columns[first+len(shown)-2].Heading = "duration"
-	t.define("n: number of injections. Lost writes are totals over them, and the other values are medians.")
+	t.define("n: number of injections. Lost writes and failovers are totals over them, and the other values are medians.")
 	t.explain(run, shown, "")
 	t.define("Failed requests: requests that failed or timed out while the fault was active.")
 	t.define("Costliest step: the step with the most downtime or, without any, the most failed requests.")

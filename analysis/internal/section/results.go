@@ -12,7 +12,7 @@ import (
 	"nines/results"
 )
 
-// results returns the first table of a summary: how fast, how available and how correct each system was. If
+// results returns the table of how fast and how correct each system was, and unless it [schedulesFaults], how available. If
 // short is set, it truncates the table and notes the omission. errorsFollow means that the table of transactions
 // comes next, if the run has any, and stands in for the error rate.
 func (r *Report) results(short, errorsFollow bool) []Table {
@@ -35,10 +35,17 @@ func (r *Report) results(short, errorsFollow bool) []Table {
 
 	t := Table{Title: resultsTitle(run), Keys: 1, Inline: true, Columns: []Column{nameColumn("system")}}
 	t.addColumns(EstimateOnly, metrics(shown...))
-	good := metricColumn(goodRequests()).headed("success ratio ≤" + deadlineOf(run))
-	t.Columns = append(t.Columns, up.column, good, nameColumn("consistency").defined(Consistency.Term()))
+	availability := !schedulesFaults(run)
+	if availability {
+		t.Columns = append(t.Columns, up.column, metricColumn(goodRequests()).headed("success ratio ≤"+deadlineOf(run)))
+	}
+	t.Columns = append(t.Columns, nameColumn("consistency").defined(Consistency.Term()))
 	for _, s := range run.Systems {
-		t.add(slices.Concat([]Cell{systemCell(s)}, speedCells(run, s, shown), []Cell{up.cell(s), value(s.Value(goodRequests())), consistencyCell(s)})...)
+		row := append([]Cell{systemCell(s)}, speedCells(run, s, shown)...)
+		if availability {
+			row = append(row, up.cell(s), value(s.Value(goodRequests())))
+		}
+		t.add(append(row, consistencyCell(s))...)
 	}
 	if short {
 		t.keepFirst(summarySystems)
@@ -48,9 +55,11 @@ func (r *Report) results(short, errorsFollow bool) []Table {
 	}
 	t.define(speed.definition)
 	if view.CountTrials(run.Trials) > len(run.Systems) {
-		t.define("Throughput is the median over trials, and availability and the success ratio cover all trials together.")
+		t.define("Throughput is the median over trials.")
 	}
-	t.noteAvailability(run, systems, up)
+	if availability {
+		t.noteAvailability(run, systems, up)
+	}
 	t.noteBest(run)
 	t = t.pruned()
 	if len(values([]Table{t})) == 0 { // no trial got as far as its load
@@ -62,25 +71,29 @@ func (r *Report) results(short, errorsFollow bool) []Table {
 	return []Table{t}
 }
 
+// schedulesFaults reports whether nines chose when the faults began and ended. The availability then says more about
+// that schedule than about the system.
+func schedulesFaults(run *view.Run) bool {
+	return len(run.Faults) > 0 && run.EveryKind(results.TrialKind.HasScenario)
+}
+
 // resultsTitle says which period the speed is of, and what the availability describes.
 func resultsTitle(run *view.Run) string {
-	whole, faults := "run", ""
+	whole := "run, without injected faults"
 	switch {
+	case schedulesFaults(run) && run.HasBaseline():
+		return "Speed before the first fault"
+	case schedulesFaults(run):
+		return "Speed over this whole run, including faults"
 	case run.AnyKind(results.TrialKind.IsImported):
 		whole = "recording"
 	case run.AnyKind(results.TrialKind.IsWatch):
 		whole = "watch"
-	case len(run.Faults) == 0:
-		faults = ", without injected faults"
-	case run.HasBaseline():
-		return "Speed before the first fault, and availability under this schedule of faults"
-	default:
-		faults = ", under this schedule of faults"
 	}
 	if run.HasBaseline() {
 		return "Speed before the first fault, and availability over this whole " + whole
 	}
-	return "Speed and availability over this whole " + whole + faults
+	return "Speed and availability over this whole " + whole
 }
 
 // speedMetrics are the metrics of the period whose speed a summary shows.
@@ -209,10 +222,14 @@ func (t *Table) noteLoad(run *view.Run, systems []*view.System) {
 	case len(equal) > 1 && len(equal)+behind == len(systems):
 		who = "The others"
 	}
+	say := t.note
+	if schedulesFaults(run) { // speed is not the question
+		say = t.define
+	}
 	// Saturating a service that has other users would harm them, and free CPU time has no maximum.
 	if run.External() || run.Any(func(f *results.Facts) bool { return f.Virtual && f.CPUModel == nil }) {
-		t.note(who + " kept up with the load, so this throughput is not a maximum.")
+		say(who + " kept up with the load, so this throughput is not a maximum.")
 		return
 	}
-	t.note(who + " kept up with the load. For maximum throughput, run nines saturate.")
+	say(who + " kept up with the load. For maximum throughput, run nines saturate.")
 }

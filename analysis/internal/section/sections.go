@@ -42,7 +42,7 @@ var sections = []struct {
 	{"redundancy", Lead, everywhere | Live, nil, several(replicaCounts)},
 	{"tolerance", Lead, everywhere | Live, nil, several(toleranceTables)},
 	{resultsSection, Lead, files | Live, measurement, several(func(r *Report) []Table {
-		return append(r.results(false, false), r.transactionOverview(false)...)
+		return r.opening(false, true)
 	})},
 	{"fault-table", Lead, everywhere, measurement, tables(faultTable)},
 	{"rounds", Lead, everywhere, measurement, several(roundsOfRun)},

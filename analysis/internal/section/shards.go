@@ -153,15 +153,11 @@ func (t *Table) foldShards(rows [][]Cell) [][]Cell {
 
 // addOtherShards adds a column to the table of faults, after the downtime. It has one cell for each row.
 func (t *Table) addOtherShards(run *view.Run, cells []Cell) {
-	if !run.Any(record.HasShardGroups) || !slices.ContainsFunc(cells, func(c Cell) bool { return c.Value.Present() }) {
-		return
+	downtime := run.DowntimeMetric().Metric()
+	at := max(t.Keys+2, t.after(downtime)) // the number of injections and some downtime come first
+	if run.Any(record.HasShardGroups) && t.insert(at, metricColumn(downtime).headed("other shards"), cells) {
+		t.define("Other shards: the same downtime for the second worst shard.")
 	}
-	at := t.Keys + 2 // after the number of injections and the downtime
-	t.Columns = slices.Insert(t.Columns, at, metricColumn(run.DowntimeMetric().Metric()).headed("other shards"))
-	for i := range t.Rows {
-		t.Rows[i] = slices.Insert(t.Rows[i], at, cells[i])
-	}
-	t.define("Other shards: the same downtime for the second worst shard.")
 }
 
 // downtimeByFaultAndShard has a row for each shard under each fault.

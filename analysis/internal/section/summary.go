@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"nines/analysis"
-	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/sweep"
 	"nines/analysis/internal/view"
@@ -69,13 +68,13 @@ func (r *Report) summary() Summary {
 	general := len(s.Tables) == 0
 	hasRowPerCell := sweep.Find(r.Run, sweep.Retries) != nil
 	if general || r.Run.Purpose == view.Measurement && !hasRowPerCell {
-		s.Tables = append(s.Tables, r.results(true, general)...)
-		if !hasHolders(r.Run) { // the overview has every fault then
+		s.Tables = append(s.Tables, r.opening(true, general)...)
+		if !hasHolders(r.Run) { // the opening has every fault then
 			s.Tables = append(s.Tables, nonEmpty(faultTable(r))...)
 		}
 	}
 	if general {
-		s.Tables = slices.Concat(s.Tables, roundsOverview(r), r.transactionOverview(true), r.overview(true), nonEmpty(catchUpOverview(r)))
+		s.Tables = slices.Concat(s.Tables, roundsOverview(r), r.overview(true), nonEmpty(catchUpOverview(r)))
 		notes = slices.Concat(overloadWarning(r.Run), refusalWarning(r.Run), overloadNote(r.Run), timeoutNote(r.Run), samplingNote(r.Run), exposureNote(r.Run))
 	}
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)
@@ -108,21 +107,13 @@ func (t *Table) keepFirst(rows int) {
 	}
 }
 
-// overview returns the general tables that follow [Report.results], with downtime first. If short is set, it
-// truncates them, and leaves out the latency unless it has confidence intervals.
-func (r *Report) overview(short bool) []Table {
-	run, systems := r.Run, r.Run.Systems
-	if short {
-		systems = systems[:min(len(systems), summarySystems)]
-	}
-	latency := latencyOverview(run, systems)
-	if short && !slices.ContainsFunc(values([]Table{latency}), view.Value.HasInterval) {
-		latency = Table{}
-	}
-	latency.detail = !short
-	var outages, faults, failovers Table
+// opening returns the tables that every output begins with: what the faults or the outages cost, and then the speed. If
+// short is set, it truncates them. general is false if the answer of a special-purpose run precedes them.
+func (r *Report) opening(short, general bool) []Table {
+	run, systems := r.Run, r.shownSystems(short)
+	var outages, faults Table
 	if len(run.Faults) == 0 || !run.EveryKind(results.TrialKind.KnowsFaults) { // a watch can have outages without a marked fault
-		outages, failovers = outageOverview(run, systems), lossesByFailover(run, short)
+		outages = outageOverview(run, systems)
 	}
 	planned, unplanned := splitMaintenance(run)
 	maintenance := maintenanceOverview(run, systems, planned)
@@ -131,25 +122,52 @@ func (r *Report) overview(short bool) []Table {
 	}
 	switch most := max(1, summaryFaultRows/max(1, len(systems))); {
 	case len(unplanned) == 0:
-	case hasHolders(run): // no other table has the handovers, which matter even for a fault with little downtime
-		faults = faultOverview(run, systems, unplanned, short)
-	case short && len(run.Systems)*len(unplanned) > summaryFaultRows/2 && r.LeadsWithFaultTable() && !hasMessages(run):
-		// That table has every fault, but nothing about the deliveries of a broker.
-	case short && len(unplanned) > most:
+	case short && len(unplanned) > most && !hasHolders(run): // the handovers matter even for a fault with little downtime
 		faults = faultOverview(run, systems, longestFaults(run, unplanned, most), short)
 		faults.note(fmt.Sprintf("Of %d faults, this shows the %d with the longest downtime; the full tables have all of them.", len(unplanned), most))
 	default:
 		faults = faultOverview(run, systems, unplanned, short)
 	}
 	faults.detail = len(outages.Rows) > 0 && !slices.ContainsFunc(run.Trials, breaksDown) && !slices.Contains(faults.Notes, firstWriteNote)
-	all := nonEmpty(outages, faults, maintenance, shardOverview(run, systems, short), failovers, messageOverview(run, systems), watcherOverview(run, systems),
-		costOverview(run, systems), utilizationOverview(systems), latency)
+	if short && !general {
+		return r.results(short, false)
+	}
+	return slices.Concat(r.withoutOnlyName(short, outages, faults, maintenance), r.results(short, short), r.transactionOverview(short))
+}
+
+func (r *Report) shownSystems(short bool) []*view.System {
+	if short {
+		return r.Run.Systems[:min(len(r.Run.Systems), summarySystems)]
+	}
+	return r.Run.Systems
+}
+
+// withoutOnlyName returns the tables that have rows. If short is set, they do not name the only system of a run.
+func (r *Report) withoutOnlyName(short bool, tables ...Table) []Table {
+	all := nonEmpty(tables...)
 	for i := range all {
-		if t := &all[i]; short && len(run.Systems) == 1 && t.Columns[0] == nameColumn("system") {
+		if t := &all[i]; short && len(r.Run.Systems) == 1 && t.Columns[0] == nameColumn("system") {
 			t.drop(0)
 		}
 	}
 	return all
+}
+
+// overview returns the general tables that follow [Report.opening]. If short is set, it truncates them, and leaves out
+// the latency unless it has confidence intervals.
+func (r *Report) overview(short bool) []Table {
+	run, systems := r.Run, r.shownSystems(short)
+	latency := latencyOverview(run, systems)
+	if short && !slices.ContainsFunc(values([]Table{latency}), view.Value.HasInterval) {
+		latency = Table{}
+	}
+	latency.detail = !short || len(run.Faults) > 0
+	var failovers Table
+	if len(run.Faults) == 0 || !run.EveryKind(results.TrialKind.KnowsFaults) {
+		failovers = lossesByFailover(run, short)
+	}
+	return r.withoutOnlyName(short, requestsUnderFaults(run, systems), shardOverview(run, systems, short), failovers, messageOverview(run, systems),
+		watcherOverview(run, systems), costOverview(run, systems), utilizationOverview(systems), latency)
 }
 
 // overviewParts moves the tables of the overview that repeat values of other tables to the details.
@@ -184,119 +202,40 @@ func costOverview(run *view.Run, systems []*view.System) Table {
 	return t.pruned()
 }
 
-// faultMetrics chooses the columns of [faultOverview].
-func faultMetrics(run *view.Run, systems []*view.System, faults []view.Fault) []metric.Metric {
-	downtime := run.DowntimeMetric().Metric()
-	shown := append([]metric.Metric{downtime}, extraColumns(func(visit func(source)) {
-		for _, f := range faults {
-			for _, s := range systems {
-				visit(s.Under(f))
-			}
-		}
-	}, downtime, metric.ApplicationDowntime, metric.ErrorRate)...)
-	measured := func(m metric.Metric) bool {
-		return slices.ContainsFunc(systems, func(s *view.System) bool { return injectionsOf(s, "").Value(m).Present() })
-	}
-	if election := metric.NewLeader.Metric(); !measured(downtime) && measured(election) { // the run has no probes
-		shown = slices.Insert(shown, 1, election)
-	}
-	if behind := metric.SilentlyBehind.Metric(); measured(behind) {
-		shown = slices.Insert(shown, 1, behind)
-	}
-	if hasMessages(run) {
-		shown = metrics(metric.PublishDowntime, metric.DeliveryDowntime, metric.BacklogTime, metric.LostMessages)
-		if run.Any(func(f *results.Facts) bool { return f.Messages != nil && !f.Messages.Consumed }) {
-			shown = slices.Delete(shown, 1, 3)
-		}
-	}
-	if hasHolders(run) { // the rate of guarded writes is arbitrary, so their statistics add nothing to the downtime
-		shown = slices.DeleteFunc(shown, func(m metric.Metric) bool { return m.ID == metric.ErrorRate })
-		return append(shown, holderMetrics()...)
-	}
-	afterDowntimes := 1
-	for afterDowntimes < len(shown) && shown[afterDowntimes].Group == flaws.Downtime {
-		afterDowntimes++
-	}
-	requests := []metric.Metric{goodRequests(), metric.LatencyP99.Metric()}
-	requests = slices.DeleteFunc(requests, func(m metric.Metric) bool { return !measured(m) })
-	return slices.Insert(shown, afterDowntimes, requests...)
-}
-
-// faultOverview has a row for each system under each fault. If short is set, a comparison of single injections omits
-// their number.
-func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, short bool) Table {
-	downtime, shown := run.DowntimeMetric().Metric(), faultMetrics(run, systems, faults)
-	var firstWrites, otherShards, recoveries []Cell
-	unexplained := false
-	t := byFault("Faults", systems, faults, shown, func(s *view.System, f view.Fault, in view.Injections, cells []Cell) bool {
-		cells[0].Best = run.Wins(s, downtime.ID, f)
-		addAffected(in, shown, cells)
-		firstWrites = append(firstWrites, firstWriteCell(in))
-		recoveries = append(recoveries, recoveryCell(in, downtime))
-		otherShards = append(otherShards, value(in.Value(downtime.OfOtherShards())))
-		down := max(cells[0].Value.Estimate, cells[0].Value.Shared())
-		unexplained = unexplained || failedWhileUp(in.Value(metric.ErrorRate.Metric()), down/activeTime(in))
-		return true
-	})
-	t.Inline, t.Columns[t.Keys+1].Spread = true, IntervalOrRange
-	t.Columns[t.Keys+1].Bars = true
-	if p99 := slices.IndexFunc(shown, func(m metric.Metric) bool { return m.ID == metric.LatencyP99 }); short && p99 >= 0 {
-		t.Columns[t.Keys+1+p99].Spread = EstimateOnly // a terminal has no room for a second interval
-	}
-	if len(run.Systems) == 1 {
-		t.drop(1)
-		t.Grouped = false
-	}
-	n := "n: number of injections"
-	if slices.ContainsFunc(values([]Table{t}), func(v view.Value) bool { return v.N > 1 }) {
-		n += "; times are medians over them"
-	}
-	if short && len(systems) > 1 && !slices.ContainsFunc(t.Rows, func(row []Cell) bool { return row[t.Keys].Value.Estimate > 1 }) {
-		t.drop(t.Keys)
-	} else {
-		t.define(n + ".")
-	}
-	t.explain(run, shown, " while the fault was active")
-	if unexplained && slices.ContainsFunc(shown, func(m metric.Metric) bool { return m.ID == metric.ErrorRate }) {
-		t.note(errorsWithoutDowntime(run))
-	}
-	t.addRecoveries(recoveries)
-	if !hasHolders(run) { // a first write before the holder loses its lease says nothing about the recovery
-		t.addFirstWrites(firstWrites)
-	}
-	t.addOtherShards(run, otherShards)
-	t.noteNeverCaughtUp(systems, faults)
-	if short {
-		t.noteQuickCatchUps(systems)
-	}
-	t.noteBest(run)
-	return t
-}
-
 // outageOverview shows the outages of a run without faults, such as a watch.
 func outageOverview(run *view.Run, systems []*view.System) Table {
 	total := metric.TotalDowntime.Metric()
-	shown := append(metrics(metric.Outages, metric.LongestOutage, metric.TotalDowntime), extraColumns(func(visit func(source)) {
+	shown := append(metrics(metric.Outages, metric.LongestOutage, metric.TotalDowntime), otherDowntimes(func(visit func(source)) {
 		for _, s := range systems {
 			visit(s)
 		}
-	}, total, metric.ApplicationDowntime, "")...)
+	}, total)...)
+	occurred := func(m metric.Metric) bool {
+		return slices.ContainsFunc(systems, func(s *view.System) bool { return s.Value(m).Max().Estimate > 0 })
+	}
+	if partial := metric.PartialOutage.Metric(); occurred(partial) {
+		shown = append(shown, partial)
+	}
+	if anyMeasured(systems, metric.LostWrites) {
+		shown = append(shown, metric.LostWrites.Metric())
+	}
 	if hasMessages(run) {
 		shown = append(shown[:3], metrics(metric.PublishDowntime, metric.DeliveryDowntime)...)
 	}
 	if hasHolders(run) {
 		shown = append(shown, holderMetrics()...)
 	}
-	if connect := metric.ConnectDowntime.Metric(); slices.ContainsFunc(systems, func(s *view.System) bool { return s.Value(connect).Max().Estimate > 0 }) {
+	if connect := metric.ConnectDowntime.Metric(); occurred(connect) {
 		shown = append(shown, connect)
 	}
-	t := Table{Title: "Outages", Keys: 1, Inline: true, Columns: []Column{nameColumn("system")}}
+	failovers := totalFailovers()
+	eventful := len(shown) > 3 && !hasMessages(run) || occurred(total) || occurred(failovers)
+	shown = append(shown, metric.ErrorTime.Metric().Summarized(), failovers)
+	t := Table{Title: "Outages", Keys: 1, Inline: true, Wide: true, Columns: []Column{nameColumn("system")}}
 	t.addColumns(EstimateOnly, shown)
-	eventful := len(shown) > 3 && !hasMessages(run)
 	for i, s := range systems {
 		t.addValues(s, shown, systemCell(s))
 		addAffected(s, shown, t.Rows[i][1:])
-		eventful = eventful || s.Value(total).Max().Estimate > 0
 	}
 	if !eventful && !run.External() {
 		return Table{}
@@ -305,27 +244,16 @@ func outageOverview(run *view.Run, systems []*view.System) Table {
 	return t.pruned()
 }
 
-// extraColumns chooses the metrics that add information to the main downtime metric.
-func extraColumns(each func(visit func(source)), downtime metric.Metric, application, always metric.ID) (shown []metric.Metric) {
-	longer := func(v, main view.Value) bool { return v.Estimate > main.Estimate+max(v.Floor, v.Resolution) }
-	measured := func(v, _ view.Value) bool { return v.Present() }
-	for _, c := range []struct {
-		id     metric.ID
-		needed func(v, main view.Value) bool
-	}{
-		{metric.WriteDowntime, longer}, {metric.ReadDowntime, longer}, {application, measured}, {always, measured},
-		{metric.PartialOutage, func(v, _ view.Value) bool { return v.Max().Estimate > 0 }}, {metric.LostWrites, measured},
-	} {
-		m, needed := metric.Metric{}, false
-		if c.id != "" {
-			m = c.id.Metric()
-			each(func(s source) { needed = needed || c.needed(s.Value(m), s.Value(downtime)) })
-		}
-		if needed {
-			shown = append(shown, m)
-		}
-	}
-	return shown
+// otherDowntimes chooses the downtimes that add information to the main one.
+func otherDowntimes(each func(visit func(source)), downtime metric.Metric) []metric.Metric {
+	return slices.DeleteFunc(metrics(metric.WriteDowntime, metric.ReadDowntime, metric.ApplicationDowntime), func(m metric.Metric) bool {
+		needed := false
+		each(func(s source) {
+			v, main := s.Value(m), s.Value(downtime)
+			needed = needed || v.Estimate > main.Estimate+max(v.Floor, v.Resolution) || m.ID == metric.ApplicationDowntime && v.Present()
+		})
+		return !needed
+	})
 }
 
 // addAffected qualifies a partial outage with the fraction of requests that it affected.
@@ -372,6 +300,10 @@ func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string
 			t.define("Success ratio and latency: of the requests that were scheduled" + errorPeriod + ".")
 		case metric.ErrorRate:
 			t.define("Error rate: requests that failed or timed out" + errorPeriod + ".")
+		case metric.ErrorTime:
+			t.define("Error time: how long clients got errors. Retries can make it shorter than the downtime, and requests to a faulty node longer.")
+		case metric.Failovers:
+			t.define("Failovers: how often another node took over as leader, in total.")
 		case metric.PartialOutage:
 			t.define("Partial outage: further time in which at least 10% of requests failed or " + deadline + "; their percentage is in parentheses.")
 		case metric.LostWrites:

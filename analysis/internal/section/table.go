@@ -17,6 +17,7 @@ type Table struct {
 	Keys    int  // leading columns that identify a row
 	Grouped bool // the first column may be shown as a heading above the rows that share it
 	Inline  bool // each value carries its unit; otherwise the column heading does
+	Wide    bool // a summary may be wider than usual to keep each row on one line
 	HeatMap bool // every cell but the key has a [Heat]
 
 	CommandNote string // the one of Notes that ends in a command, which a line break would cut short
@@ -69,7 +70,6 @@ type Cell struct {
 	Heat       *Heat // set in the table of faults by systems
 
 	Text     string
-	Brief    string      // replaces Text where a terminal would otherwise have to split the table
 	Status   view.Status // status of the results that the text describes
 	Severity view.Severity
 	System   string // for a system's name: its label without matrix settings
@@ -222,6 +222,18 @@ func (t *Table) note(n string) {
 func (t *Table) define(n string) {
 	t.note(n)
 	t.definitions = append(t.definitions, n)
+}
+
+// insert adds a column with one cell for each row, unless all of them are blank. It reports whether it did.
+func (t *Table) insert(at int, column Column, cells []Cell) bool {
+	if !slices.ContainsFunc(cells, func(c Cell) bool { return c.Text != "" || c.Value != nil && c.Value.Present() }) {
+		return false
+	}
+	t.Columns = slices.Insert(t.Columns, at, column)
+	for i := range t.Rows {
+		t.Rows[i] = slices.Insert(t.Rows[i], at, cells[i])
+	}
+	return true
 }
 
 // drop removes a column.

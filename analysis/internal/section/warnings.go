@@ -260,7 +260,11 @@ func samplingNote(run *view.Run) []Message {
 	if len(run.Systems) > 1 && len(run.Winners()) == 0 {
 		text = "Differences may be chance."
 	}
-	return []Message{{Label: "Note", Text: text + " Use --repeat 10 for confidence intervals.", Detail: fmt.Sprintf("The run has only %s %s.", humanize.Count(most, noun), per)}}
+	m := Message{Label: "Note", Text: text + " Use --repeat 10 for confidence intervals.", Detail: fmt.Sprintf("The run has only %s %s.", humanize.Count(most, noun), per)}
+	if len(run.Systems) == 1 { // no comparison can mislead
+		m.Text, m.Detail = "", m.Full()
+	}
+	return []Message{m}
 }
 
 // RunWarnings formats the warnings about a run as a whole.

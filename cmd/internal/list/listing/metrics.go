@@ -51,9 +51,9 @@ func CommonMetrics() Topic {
 	t := Topic{Name: "metrics", Note: useOfMetrics + " For the other metrics, add `--all`.", Whole: true}
 	for _, question := range [][]string{
 		{"How long was the service down?", "write_downtime", "read_downtime", "gap_total", "partial_outage", "application_downtime", "added_downtime", "connect_downtime", "write_availability"},
-		{"How many requests failed or were late?", "error_rate", "success_ratio"},
+		{"How many requests failed or were late?", "error_time", "error_rate", "success_ratio"},
 		{"Was data lost or wrong?", "lost_writes", "lost_messages", "stale_reads", "verdict"},
-		{"How did the system recover?", "outcome", "leader_changes", "full_redundancy"},
+		{"How did the system recover?", "outcome", "failovers", "full_redundancy"},
 		{"How fast was it?", "throughput_ops_s", "latency_p50", "latency_p99", "fault_latency_p99"},
 	} {
 		for _, name := range question[1:] {
