@@ -68,7 +68,7 @@ func numbersOf(t section.Table) map[string]float64 {
 	all := map[string]float64{}
 	for i, c := range t.Rows[0] {
 		switch heading := t.Columns[i].Heading; {
-		case c.Value == nil || heading == "n":
+		case c.Value == nil || heading == "n" || heading == "worst":
 		case c.Complement:
 			all[heading] = 1 - c.Value.Estimate
 		default:
@@ -81,15 +81,15 @@ func numbersOf(t section.Table) map[string]float64 {
 // summaryNumbers returns every number in the tables of a summary, each of which must be a metric.
 func summaryNumbers(t *testing.T, r *section.Report) map[metric.ID]float64 {
 	all := map[metric.ID]float64{}
-	for i, table := range r.Summary().Tables {
-		ids := r.Run.SummaryMetrics()
-		if i > 0 { // the table of faults repeats headings of the first, for the later metrics
+	for _, table := range r.Summary().Brief().Tables {
+		ids, ofFaults := r.Run.SummaryMetrics(), strings.Contains(table.Title, "each fault") || table.Title == "Faults"
+		if ofFaults { // these repeat headings of the other tables, for the later metrics
 			slices.Reverse(ids)
 		}
 		for heading, x := range numbersOf(table) {
 			heading = strings.TrimSuffix(heading, " ≤100 ms")
 			at := slices.IndexFunc(ids, func(id metric.ID) bool {
-				return id.Metric().Heading() == heading || i > 0 && id.Metric().Heading() == "fault "+heading
+				return id.Metric().Heading() == heading || ofFaults && id.Metric().Heading() == "fault "+heading
 			})
 			if at < 0 {
 				t.Fatalf("%q in %q is none of the metrics %s", heading, table.Title, ids)

@@ -75,7 +75,7 @@ func TestFirstWriteAfterAFault(t *testing.T) {
 				mustNotSay(t, strings.ToLower(summary), firstWrite)
 				return
 			}
-			mustSay(t, text(tablesIn(all, "overview")...), "write downtime | "+firstWrite)
+			mustSay(t, text(tablesIn(all, "results")...), "write downtime | "+firstWrite)
 			mustSay(t, summary, "s "+c.shown)
 		})
 	}
@@ -102,7 +102,7 @@ func TestTableOfFaultsShowsTheFirstWrite(t *testing.T) {
 			}
 		}
 	}
-	got := text(tablesIn(all, "overview")...)
+	got := text(tablesIn(all, "results")...)
 	golden.Open(t).Check(t, "table", got)
 	if n := strings.Count(got, "| 18.0 s |"); n != 1 {
 		t.Errorf("%d times to the first write, want only that of bursts under host-down:\n%s", n, got)

@@ -33,9 +33,11 @@ import (
 
 // A View describes the terminal on which a summary is printed, and where the full results are.
 type View struct {
-	Width  int // in characters; 0 if it is not known
-	Colour bool
-	Rest   []Place
+	Width int // in characters; 0 if it is not known
+	// TableWidth is the width that the first table may take to keep each row on one line, if that exceeds Width.
+	TableWidth int
+	Colour     bool
+	Rest       []Place
 	// Command repeats the run. The summary shows it beside a consistency violation.
 	Command []string
 	// Verbose adds the evidence for each warning, and the definitions of the columns.
@@ -56,7 +58,7 @@ func (v View) print(w io.Writer, s section.Summary) error {
 	for _, p := range v.Rest {
 		links = append(links, render.Link(p))
 	}
-	return render.Terminal{Width: v.Width, Colour: v.Colour, Verbose: v.Verbose}.Summary(w, s, links)
+	return render.Terminal{Width: v.Width, TableWidth: v.TableWidth, Colour: v.Colour, Verbose: v.Verbose}.Summary(w, s, links)
 }
 
 // Beside holds the optional inputs of a report: yearly projections, and another run to compare with.

@@ -24,7 +24,7 @@ type ErrorTime struct {
 
 const (
 	// A period of errors ends with a series of successes that has less than this probability at its error rate.
-	errorsEndChance = 0.01
+	errorsEndChance = 0.001
 	// After this many mean intervals without a request in flight, the clients are idle. Random arrivals leave one
 	// such gap in 20,000.
 	idleIntervals = 10

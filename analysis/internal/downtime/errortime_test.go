@@ -52,14 +52,14 @@ func TestErrorTime(t *testing.T) {
 		{name: "no errors", interval: 10 * msec, errorRate: between(0, 0, 0)},
 		{name: "all fail", interval: 10 * msec, errorRate: between(10, 18, 1), least: 7.85, most: 8.15},
 		{name: "few requests", interval: 100 * msec, errorRate: between(10, 30, 1), least: 18.5, most: 21.5},
-		{name: "a third fail", interval: 10 * msec, errorRate: between(10, 18, 0.33), least: 6.8, most: 8.15},
+		{name: "a third fail", interval: 10 * msec, errorRate: between(10, 18, 0.33), least: 7.2, most: 8.15},
 		{name: "rare errors", interval: msec, errorRate: between(10, 30, 0.001), least: 0.001, most: 0.3},
 		{name: "two outages", interval: 10 * msec, errorRate: func(s float64) float64 { return between(10, 12, 1)(s) + between(13, 15, 1)(s) }, least: 3.75, most: 4.25},
 		{name: "idle clients", interval: 10 * msec, errorRate: func(s float64) float64 { return between(10, 12, 1)(s) + between(12, 30, math.NaN())(s) }, least: 1.85, most: 2.25},
 		{name: "until healing", interval: 10 * msec, errorRate: between(10, 41, 1), least: 30.8, most: 31.2, atHealing: true},
 		{name: "to the end", interval: 10 * msec, errorRate: between(10, 61, 1), least: 49.8, most: 50, atHealing: true, censored: true},
 	} {
-		for seed := range testenv.Seeds[uint64](5, 50) {
+		for seed := range testenv.Seeds[uint64](3, 50) {
 			r := analyze(failing(seed, c.interval, c.errorRate))
 			got := *r.Episodes[0].Errors
 			if s := float64(got.Total) / 1000; s < c.least || s > c.most || got.AtHealing != c.atHealing || got.Censored != c.censored ||

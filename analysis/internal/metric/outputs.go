@@ -15,7 +15,7 @@ func Summary() []ID {
 		BaselineThroughput, BaselineErrorRate, BaselineP50, BaselineP99,
 		WriteAvailability, PublishAvailability, Availability, SuccessRatio,
 		WriteDowntime, PublishDowntime, DeliveryDowntime, TotalDowntime,
-		FaultSuccessRatio, FaultP99, FaultErrorRate, LostWrites, LostMessages,
+		FaultSuccessRatio, FaultP99, FaultErrorRate, ErrorTime, Failovers, LostWrites, LostMessages,
 		Commits, AbortRate, EndToEndP50, EndToEndP99, NeedlessHandovers, HolderOverlap,
 		SilentlyBehind,
 	}
@@ -42,7 +42,7 @@ func Benchmarked() []Metric {
 		NewLeader, FirstWrite, ConnectDowntime, FailedRequests, OperationDuration, FullRedundancy,
 		"read_latency_p50_ms", "read_latency_p99_ms", "write_latency_p50_ms", "write_latency_p99_ms",
 		ModeledUtilization, Handovers, NeedlessHandovers, HolderOverlap,
-		SilentlyBehind, MissedEvents, CatchUp, StateTransfers, CatchUpP99,
+		SilentlyBehind, MissedEvents, CatchUp, StateTransfers, CatchUpP99, ErrorTime, Failovers,
 	)
 }
 

@@ -20,12 +20,13 @@ type layoutColumn struct {
 	main, tail int // the greatest widths of its cells' Main and Tail
 	width      int
 	gutter     int  // spaces before it
+	tight      bool // text wraps at every word before the table is split
 	hyphens    bool // the heading may break after a hyphen
 }
 
 // minimum is the width below which the column shrinks only as a last resort. Numbers are never wrapped.
 func (c *layoutColumn) minimum() int {
-	if c.kind == section.Number {
+	if c.kind == section.Number || c.tight {
 		return c.unbreakable()
 	}
 	return max(c.unbreakable(), min(c.main+c.tail, minTextWidth))
@@ -66,13 +67,12 @@ func wrapCell(s string, width int) (lines []string) {
 
 // table lays out a table without border lines. If it is too wide, headings wrap first, and then text.
 // The columns that still do not fit continue in a further block, which repeats the key columns, and
-// so is harder to read. A wide table therefore uses the whole terminal if that saves lines.
+// so is harder to read. A wide table therefore uses [Terminal].TableWidth, or less space between its columns, if that saves lines.
 func (t Terminal) table(table *section.Table, g Grid, notes []string) []string {
-	lines := t.tableInBlocks(table, g, t.width())
-	if table.Wide && t.whole > t.width() {
-		if wide := t.tableInBlocks(table, g, t.whole); len(wide) < len(lines) {
-			lines = wide
-		}
+	lines := t.tableInBlocks(table, g, t.width(), false)
+	if width := max(t.width(), t.TableWidth); table.Wide {
+		layouts := [][]string{lines, t.tableInBlocks(table, g, width, false), t.tableInBlocks(table, g, width, true)}
+		lines = slices.MinFunc(layouts, func(a, b []string) int { return len(a) - len(b) })
 	}
 	for _, n := range notes {
 		if n == table.CommandNote {
@@ -84,7 +84,7 @@ func (t Terminal) table(table *section.Table, g Grid, notes []string) []string {
 	return lines
 }
 
-func (t Terminal) tableInBlocks(table *section.Table, g Grid, width int) (lines []string) {
+func (t Terminal) tableInBlocks(table *section.Table, g Grid, width int, tight bool) (lines []string) {
 	if table.Title != "" {
 		lines = t.paragraph(table.Title)
 	}
@@ -96,6 +96,11 @@ func (t Terminal) tableInBlocks(table *section.Table, g Grid, width int) (lines 
 	}
 	room := width - len(indent)
 	split := fold
+	for i := range columns {
+		if tight {
+			columns[i].gutter, columns[i].tight = 1, true
+		}
+	}
 	if table.HeatMap {
 		tighten(columns, room)
 		split = foldEvenly

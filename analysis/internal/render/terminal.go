@@ -16,8 +16,6 @@ const (
 	// SummaryWidth is the maximum width of a summary, apart from its warnings and wide tables. It is fixed so that a
 	// summary looks the same on a terminal and in a CI log.
 	SummaryWidth = 80
-	// LogWidth is the maximum width of a wide table if the output is not a terminal.
-	LogWidth     = 120
 	screenHeight = 30 // lines in which the summary of a small run should fit
 	minWidth     = 40
 	quoteMark    = "  | "
@@ -29,8 +27,8 @@ type Terminal struct {
 	Colour bool // colour only reinforces the text, and never carries information of its own
 	// Verbose adds evidence and definitions to a summary.
 	Verbose bool
-
-	whole int // the width before a summary reduced it
+	// TableWidth is the width of a wide table, if it may exceed Width.
+	TableWidth int
 }
 
 // A Link names a file or a command that provides more detail.
@@ -42,8 +40,8 @@ func (t Terminal) Summary(w io.Writer, s section.Summary, links []Link) error {
 	if !t.Verbose {
 		s = s.Brief()
 	}
-	if t.whole = t.Width; t.Width <= 0 {
-		t.Width, t.whole = SummaryWidth, LogWidth
+	if t.TableWidth = max(t.TableWidth, t.Width); t.Width <= 0 {
+		t.Width = SummaryWidth
 	}
 	warnings := t.messages(s.Warnings)
 	t.Width = min(t.Width, SummaryWidth)

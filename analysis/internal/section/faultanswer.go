@@ -60,13 +60,6 @@ func lossMetrics(run *view.Run, systems []*view.System) (shown []metric.Metric) 
 	return shown
 }
 
-// totalFailovers adds the failovers up, because a median would hide a rare one.
-func totalFailovers() metric.Metric {
-	m := metric.Failovers.Metric()
-	m.Aggregate = metric.Sum
-	return m
-}
-
 // faultOverview has a row for each system under each fault: how long it was down and its clients got errors, whether it
 // recovered by itself, what it lost, and how often it failed over.
 func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, short bool) Table {
@@ -75,8 +68,8 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, s
 	recoveryAt := len(shown)
 	shown = append(shown, lossMetrics(run, systems)...)
 	countsLosses := len(shown) > recoveryAt
-	if measuredUnderFaults(systems, totalFailovers()) {
-		shown = append(shown, totalFailovers())
+	if failovers := metric.Failovers.Metric(); measuredUnderFaults(systems, failovers) {
+		shown = append(shown, failovers)
 	}
 	var firstWrites, otherShards, recoveries, losses []Cell
 	partial := false
@@ -244,7 +237,7 @@ func (t *Table) noteOtherFailovers(systems []*view.System) {
 
 // requestsUnderFaults has the details of the workload that [faultOverview] leaves out.
 func requestsUnderFaults(run *view.Run, systems []*view.System) Table {
-	if hasHolders(run) {
+	if hasHolders(run) || !schedulesFaults(run) {
 		return Table{}
 	}
 	downtime, shown := run.DowntimeMetric().Metric(), metrics(metric.ErrorRate, metric.LatencyP99, metric.PartialOutage)

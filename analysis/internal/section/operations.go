@@ -37,7 +37,7 @@ func maintenanceOverview(run *view.Run, systems []*view.System, faults []view.Fa
 	if !hasHolders(run) && !hasMessages(run) {
 		shown = append(shown, goodRequests(), metric.LatencyP99.Metric())
 	}
-	shown = slices.Concat(shown, lossMetrics(run, systems), []metric.Metric{metric.FailedRequests.Metric(), totalFailovers()}, metrics(metric.OperationDuration, metric.FullRedundancy))
+	shown = slices.Concat(shown, lossMetrics(run, systems), metrics(metric.FailedRequests, metric.Failovers, metric.OperationDuration, metric.FullRedundancy))
 	var costliest, otherShards []Cell
 	t := byFault("Planned maintenance", systems, faults, shown, func(s *view.System, f view.Fault, in view.Injections, cells []Cell) bool {
 		cells[0].Best = run.Wins(s, downtime.ID, f)

@@ -228,7 +228,7 @@ func outageOverview(run *view.Run, systems []*view.System) Table {
 	if connect := metric.ConnectDowntime.Metric(); occurred(connect) {
 		shown = append(shown, connect)
 	}
-	failovers := totalFailovers()
+	failovers := metric.Failovers.Metric()
 	eventful := len(shown) > 3 && !hasMessages(run) || occurred(total) || occurred(failovers)
 	shown = append(shown, metric.ErrorTime.Metric().Summarized(), failovers)
 	t := Table{Title: "Outages", Keys: 1, Inline: true, Wide: true, Columns: []Column{nameColumn("system")}}

@@ -67,6 +67,8 @@ func ReportView(w io.Writer, rest ...report.Place) report.View {
 	v := report.View{Colour: colour, Rest: rest}
 	if IsTerminal(w) {
 		v.Width = Width(w)
+	} else {
+		v.TableWidth = 120 // a log has no width
 	}
 	return v
 }
