@@ -81,7 +81,7 @@ func numbersOf(t section.Table) map[string]float64 {
 // summaryNumbers returns every number in the tables of a summary, each of which must be a metric.
 func summaryNumbers(t *testing.T, r *section.Report) map[metric.ID]float64 {
 	all := map[metric.ID]float64{}
-	for _, table := range r.Summary().Brief().Tables {
+	for _, table := range r.Summary().Tables {
 		ids, ofFaults := r.Run.SummaryMetrics(), strings.Contains(table.Title, "each fault") || table.Title == "Faults"
 		if ofFaults { // these repeat headings of the other tables, for the later metrics
 			slices.Reverse(ids)

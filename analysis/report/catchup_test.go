@@ -54,7 +54,8 @@ func TestSummarySaysHowReplicasCaughtUp(t *testing.T) {
 			"A replica was still behind: in raft #1, n3 was 18 s behind when the load ended",
 		}},
 	} {
-		got := summaryLine(t, restarted(c.redundancy, c.behind))
+		trial := restarted(c.redundancy, c.behind)
+		got := flat(summaryOf(t, []analysis.Summary{trial}, View{Verbose: c.name == "at once"})) // good news is a detail
 		mustSay(t, got, c.want...)
 		isNever := c.behind != nil && c.behind.Never
 		if strings.HasPrefix(got, never) != isNever || strings.Contains(got, "never caught up") != isNever {

@@ -43,6 +43,7 @@ func operations() []Metric {
 			Unit:           Milliseconds,
 			Better:         results.Less,
 			Group:          flaws.Errors,
+			GoBench:        GoUnits{Faults: "error-time-sec"},
 			Join:           Added,
 			Definition:     "total time in which clients got errors: the periods from one failed request to the last that followed closely, by their scheduled send times, without aborts" + untilNext,
 			Trial:          func(s *summary) Sample { return errorTime(s, s.Errors).WithUnobserved(s, 0, math.Inf(1)) },
@@ -54,6 +55,7 @@ func operations() []Metric {
 			ID:         Failovers,
 			Requires:   Leader,
 			Aggregate:  Sum, // a median would hide a rare one
+			GoBench:    GoUnits{Faults: "failovers/op"},
 			Missing:    NotApplicable,
 			Unit:       Count,
 			Better:     results.Less,

@@ -240,7 +240,11 @@ func requestsUnderFaults(run *view.Run, systems []*view.System) Table {
 	if hasHolders(run) || !schedulesFaults(run) {
 		return Table{}
 	}
-	downtime, shown := run.DowntimeMetric().Metric(), metrics(metric.ErrorRate, metric.LatencyP99, metric.PartialOutage)
+	downtime, shown := run.DowntimeMetric().Metric(), metrics(metric.ErrorRate, metric.LatencyP99)
+	partial := metric.PartialOutage.Metric()
+	if slices.ContainsFunc(systems, func(s *view.System) bool { return injectionsOf(s, "").Value(partial).Max().Estimate > 0 }) {
+		shown = append(shown, partial)
+	}
 	unexplained := false
 	t := byFault("Requests under each fault", systems, run.Faults, shown, func(_ *view.System, _ view.Fault, in view.Injections, cells []Cell) bool {
 		addAffected(in, shown, cells)

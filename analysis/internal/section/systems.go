@@ -68,6 +68,15 @@ func availabilityTable(r *Report) Table {
 		}
 		return s.SuccessRange
 	})
+	if up := availabilityOf(r.Run); schedulesFaults(r.Run) { // the first tables leave it out
+		var cells []Cell
+		for _, s := range r.Run.Cells {
+			cells = append(cells, up.cell(s))
+		}
+		t.Title += " under this schedule of faults"
+		t.insert(len(t.Columns), up.column, cells)
+		t.noteAvailability(r.Run, r.Run.Systems, up)
+	}
 	t.define("Good requests succeeded within the deadline. In a full outage no request succeeded. An SLO outage adds the time in which all were late.")
 	return t.pruned()
 }
