@@ -73,7 +73,7 @@ func (t *trial) finished() Gate {
 func (t *trial) accounted(s *Measured) Gate {
 	c := s.Counts
 	sum := c.OK + c.Rejected + c.Unknown + c.Dropped
-	pass := c.Due > 0 && c.Due+t.Unobserved == t.Facts.Offered && sum == c.Due
+	pass := c.Due+t.Unobserved == t.Facts.Offered && sum == c.Due
 	return gate(GateAccounting, pass,
 		fmt.Sprintf("The record has %d scheduled requests, and the load generator counted %d. Of the recorded requests, %d were sent and %d were dropped.", c.Due, t.Facts.Offered, c.Due-c.Dropped, c.Dropped),
 		"The record is incomplete. Repeat the trial, and report a bug if this happens again.")

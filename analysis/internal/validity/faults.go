@@ -76,6 +76,9 @@ func (t *trial) injections(name string, own, peers []int) (Gate, scope) {
 	case record.InjectedTooLate(f, t.End):
 		what = fmt.Sprintf("Injection %d, %s, was delayed until the load had ended.", example+1, faultexpr.ShortName(f.Fault))
 		remedy = "An injection waits for its target and for earlier faults, so increase the duration."
+	case faultexpr.HasKind(f.Fault, "disk-full"):
+		remedy = "disk-full fails only the writes that need more space, and a server may allocate its files ahead. " +
+			"Write more data (load.rate, workload.value_size), let the fault last longer, or use io-error, which fails every write."
 	}
 	if len(own) > 1 {
 		what = saw + " " + what

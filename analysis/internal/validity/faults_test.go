@@ -68,3 +68,12 @@ func TestInjectionAfterTheLoad(t *testing.T) {
 		}
 	}
 }
+
+func TestFullDiskWithoutEffectNamesTheCause(t *testing.T) {
+	in := recordtest.StallTrial()
+	in.Faults[0].Fault, in.Faults[0].Evidence = "disk-full(n3)", ""
+	gates := analyze(in).Gates
+	if !slices.ContainsFunc(gates, func(g Gate) bool { return !g.Pass && strings.Contains(g.Do, "need more space") }) {
+		t.Errorf("%+v", gates)
+	}
+}

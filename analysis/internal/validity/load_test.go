@@ -1,6 +1,7 @@
 package validity
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -47,5 +48,18 @@ func TestLagAgainstResponse(t *testing.T) {
 	}{{1, 2, passes}, {1.1, 2, warns}, {number.NaN(), 2, passes}, {1, number.Inf(), passes}, {1, number.NaN(), passes}} {
 		g, _ := lagging(&Measured{Lag: speed.Quantiles{P99: c.lag}, Response: speed.Quantiles{P99: c.response}}, nil)
 		wants(t, "lag", g, c.want)
+	}
+}
+
+func TestNoRequestsAreTooFewButNotMissing(t *testing.T) {
+	in := recordtest.StallTrial()
+	in.Samples = slices.DeleteFunc(in.Samples, func(s bench.Sample) bool { return s.Class == bench.Main })
+	in.Facts.Offered = 0
+	passed := map[string]bool{}
+	for _, g := range analyze(in).Gates {
+		passed[g.Name] = g.Pass
+	}
+	if enough, checked := passed[GateEnough]; !passed[GateAccounting] || enough || !checked {
+		t.Errorf("passed: %v", passed)
 	}
 }
