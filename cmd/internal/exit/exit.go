@@ -71,8 +71,11 @@ func Report(err error, w io.Writer) int {
 }
 
 // IsUnwritable reports whether err means that an output path cannot be written, for example because the
-// disk is full or permission is denied.
+// disk is full, permission is denied or the terminal was closed.
 func IsUnwritable(err error) bool {
+	if e, ok := errors.AsType[*fs.PathError](err); ok && e.Op == "write" && errors.Is(e, syscall.EIO) {
+		return true
+	}
 	for _, cause := range []syscall.Errno{
 		syscall.ENOSPC, syscall.EDQUOT, syscall.EFBIG, syscall.EROFS,
 		syscall.EACCES, syscall.EPERM, syscall.ENOTDIR, syscall.ENAMETOOLONG,

@@ -29,6 +29,7 @@ func TestReport(t *testing.T) {
 		{fmt.Errorf("read: %w", &results.FormatError{Path: "x", Why: "foreign"}), Usage, "nines: read: x: foreign\n"},
 		{fmt.Errorf("write: %w", syscall.ENOSPC), Usage, "nines: write: no space left on device\n"},
 		{&os.PathError{Op: "open", Path: "x", Err: syscall.EACCES}, Usage, "nines: open x: permission denied\n"},
+		{&os.PathError{Op: "write", Path: "/dev/stdout", Err: syscall.EIO}, Usage, "nines: write /dev/stdout: input/output error\n"},
 		{fmt.Errorf("read: %w", io.ErrUnexpectedEOF), Internal, "nines: read: unexpected EOF\n"},
 		{context.Canceled, Interrupted, "nines: context canceled\n"},
 		{errors.Join(ErrInterrupted, syscall.EACCES), Interrupted, "nines: " + ErrInterrupted.Error() + "\npermission denied\n"},
