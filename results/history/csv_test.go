@@ -276,3 +276,12 @@ func TestPeriodCoversProbes(t *testing.T) {
 		t.Errorf("measured for %v, want 2s", h.Facts.Duration)
 	}
 }
+
+func TestElectionWithoutWritesIsToldToAddThem(t *testing.T) {
+	const text = "session,node,user,kind,key,arg,result,outcome,sent_ms,done_ms,token,object\n" +
+		"1,,1,campaign,0,,,ok,0,0,1,election\n1,,1,resign,0,,,ok,600,600,1,election\n"
+	if _, err := parseString(text, Options{}); err == nil || !strings.Contains(err.Error(), "kind write") {
+		t.Errorf("got %v, want it to ask for writes", err)
+	}
+	mustParse(t, text+"1,,1,write,0,1,,ok,100,101,1,election\n", Options{})
+}

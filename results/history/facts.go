@@ -44,6 +44,10 @@ func (b *builder) facts() (results.Facts, error) {
 		}
 		f.Elsewhere.Final = f.Elsewhere.Final || s.Class == bench.Final
 	}
+	if last < 0 && b.object == bench.Election {
+		return f, &Problem{File: b.path, Text: "an election needs rows of the kind write at 0 ms or later, because downtime and fencing are measured on the holders' writes: " +
+			"add one for each write or lease renewal, with the holder's user and token"}
+	}
 	if last < 0 {
 		return f, &Problem{File: b.path, Text: "no workload operation (class main) was scheduled at 0 ms or later, so there is no measured period"}
 	}

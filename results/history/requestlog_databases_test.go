@@ -218,6 +218,8 @@ func TestAggregatesAreRefused(t *testing.T) {
 		{"JMeter", "summary +    120 in 00:00:30 =    4.0/s Avg:     5\n"},
 		{"hey", "\nSummary:\n  Total:\t2.0 secs\n"},
 		{"sysbench", "[ 1s ] thds: 4 tps: 91.80 qps: 1900.01\n"},
+		{"memtier_benchmark", "Per-Second Benchmark Data\nSecond,SET Requests,SET Average Latency\n0,90,0.000210\n"},
+		{"memtier_benchmark", "{\n\t\"configuration\":{}\n\t,\"run information\":{\"Threads\": 1}\n}\n"},
 		{"wrk", "Running 30s test @ http://127.0.0.1:8080/\n"},
 	} {
 		_, err := parseString(c.text, Options{})

@@ -41,6 +41,7 @@ func aggregates() []aggregate {
 		{`(?m)^(\[ *\d+s \] thds: |sysbench \d)`, "sysbench's report", probe},
 		{`(?m)^Running \S+ test @ `, "wrk's summary", probe},
 		{`"vusers\.created"`, "Artillery's report", "run nines watch during the test"},
+		{`\APer-Second Benchmark Data|(?m)^ALL STATS\s*$|^\[RUN #\d|"run information"\s*:`, "memtier_benchmark's report", probe},
 		{`(?m)^"test","rps"`, "redis-benchmark's summary", probe},
 	}
 }
