@@ -61,7 +61,7 @@ const Replicas = 5
 // Fits returns an error if a bucket cannot have a replica on each of the given number of nodes.
 func Fits(nodes int) error {
 	if nodes > Replicas {
-		return errors.New("a bucket has at most 5 replicas: want 5 nodes or fewer")
+		return errors.New("JetStream allows a bucket at most 5 replicas: want 5 nodes or fewer")
 	}
 	return nil
 }

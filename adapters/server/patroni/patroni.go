@@ -75,8 +75,10 @@ func Parse(settings map[string]string) (c Config, err error) {
 		{"pool_timeout", &c.Wait, 0},
 	} {
 		v, err := quantity.Duration(settings[d.name])
-		if err != nil || v < d.least || v%time.Second != 0 {
+		if err != nil || v < 0 || v%time.Second != 0 {
 			return c, fmt.Errorf("%s: %q: want whole seconds, %v or more", d.name, settings[d.name], d.least)
+		} else if v < d.least {
+			return c, fmt.Errorf("%s: %v is below Patroni's own minimum, to which its current releases raise a lower value: want %v or more", d.name, v, d.least)
 		}
 		*d.into = v
 	}

@@ -34,7 +34,7 @@ func etcdServer() System {
 			{Name: "binary", Default: "", About: "Path to the etcd binary or its directory"},
 			endpointsSetting, readOnlySetting, unknownQuotaSetting,
 			{Name: "heartbeat", Default: "", About: "Heartbeat interval. Defaults to the scenario's timing.heartbeat"},
-			{Name: "election", Default: "", About: "Election timeout. Defaults to the scenario's timing.election"},
+			{Name: "election", Default: "", About: "Election timeout. etcd requires at least five heartbeats. Defaults to the scenario's timing.election"},
 			{Name: "reads", Default: etcd.Linearizable, About: "Read mode: linearizable or serializable (served locally, may be stale)"},
 			{Name: "route", Default: "", About: "How the load reaches the cluster: with hosts, one client knows all nodes. By default each session is pinned to one node"},
 			{Name: podPort, Default: "", About: "Kubernetes: the client port of existing pods. Defaults to the container port named client or etcd-client, or 2379"},

@@ -23,9 +23,9 @@ func patroniServer() System {
 		Settings: []Setting{
 			{Name: "replication", Default: patroni.Asynchronous, About: "asynchronous, or synchronous for Patroni's synchronous_mode: a commit waits for a standby. With no standby available, the " +
 				"primary continues alone unless config sets synchronous_mode_strict"},
-			{Name: "ttl", Default: "30s", About: "Time to live of the leader lock"},
-			{Name: "loop_wait", Default: "10s", About: "Interval at which Patroni checks the cluster and the leader renews its lock"},
-			{Name: "retry_timeout", Default: "10s", About: "How long a leader retries renewing its lock before it demotes itself"},
+			{Name: "ttl", Default: "30s", About: "Time to live of the leader lock. Patroni's own minimum is 20s, and loop_wait plus twice retry_timeout"},
+			{Name: "loop_wait", Default: "10s", About: "Interval at which Patroni checks the cluster and the leader renews its lock. Patroni's own minimum is 1s"},
+			{Name: "retry_timeout", Default: "10s", About: "How long a leader retries renewing its lock before it demotes itself. Patroni's own minimum is 3s"},
 			{Name: "reads", Default: patroni.OfPrimary, About: "Which node serves reads: primary or any (may be stale)"},
 			{Name: "isolation", Default: string(pgpool.ReadCommitted), About: "Isolation level of transactional workloads: read-committed, repeatable-read or serializable"},
 			{Name: "route", Default: string(route.Hosts), About: "How the load reaches the primary: hosts (a multi-host pgx connection string), haproxy, pgbouncer (in front of HAProxy) or " +

@@ -25,7 +25,7 @@ func zookeeperServer() System {
 			{Name: "binary", Default: "", About: "Path to zkServer.sh. Defaults to the one on PATH, or else Debian's"},
 			{Name: "tick", Default: "2s", About: "Base unit of ZooKeeper's timeouts (tickTime)"},
 			{Name: "sync-limit", Default: "5", About: "Ticks without contact after which a follower and the leader disconnect (syncLimit)"},
-			{Name: "session", Default: "10s", About: "Client session timeout"},
+			{Name: "session", Default: "10s", About: "Client session timeout. ZooKeeper requires 2 to 20 ticks"},
 			{Name: "reads", Default: zookeeper.Local, About: "Read mode: local (may be stale) or sync (a follower first catches up with the leader). A synced read at the leader can still miss a write that a follower has just acknowledged"},
 			endpointsSetting, readOnlySetting, unknownQuotaSetting,
 		},
