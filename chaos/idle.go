@@ -24,3 +24,9 @@ func (s Step) IdleArgument(cpuLimit float64) (text string) {
 	})
 	return text
 }
+
+// HighestQuota returns the highest CPU quota in the step's fault, or 0.
+func (s Step) HighestQuota() (cpus float64) {
+	walk(s.Fault, func(f *fault) { cpus = max(cpus, f.amount.quota) })
+	return cpus
+}

@@ -9,6 +9,7 @@ import (
 
 	"nines/bench"
 	"nines/internal/humanize"
+	"nines/internal/quantity"
 )
 
 // A Throttler limits the CPU time of a node, as a container's limit does.
@@ -30,7 +31,7 @@ type CPUUsage struct {
 var throttleKinds = []kind{{
 	Name: "throttle", Needs: CanThrottle, Usage: []string{"throttle(T, 0.1)"}, Example: "throttle(leader, 0.1)",
 	Does:    "Limit the CPU time of each node, as a container's limit does. Of several limits, including cpu.limit, the lowest applies. A restarted node is still limited. In-process nodes need virtual time and cpu.model",
-	Params:  []Param{{"0.1", "quota in CPUs: 0.1 is 10ms of CPU time per 100ms", quotaRange()}},
+	Params:  []Param{{"0.1", "quota in CPUs: 0.1 or 100m is 10ms of CPU time per 100ms", quotaRange()}},
 	measure: cpuQuota,
 	onSite:  throttleFault{},
 	search: Search{
@@ -44,16 +45,18 @@ func quotaRange() string { return fmt.Sprintf("%v to %v", bench.MinQuota, bench.
 // quota checks a number of CPUs.
 func (c *call) quota() amount {
 	arg := c.next()
-	x, isPercentage, ok := numberIn(arg)
-	switch {
-	case !ok:
-		c.notA(arg, "a number of CPUs such as 0.1")
+	text, isPercentage := strings.CutSuffix(compact(arg), "%")
+	switch x, err := quantity.CPUs(text); {
+	case err != nil:
+		c.notA(arg, "a number of CPUs such as 0.1 or 100m")
 	case isPercentage:
 		c.fail(arg.Pos, "%s is a percentage: want a number of CPUs, such as 0.1 for 10%% of one CPU", arg.Text)
 	case x < bench.MinQuota || x > bench.MaxQuota:
 		c.fail(arg.Pos, "%s is out of range: want %s CPUs, or the fault pause for no CPU time at all", arg.Text, quotaRange())
+	default:
+		return amount{quota: x}
 	}
-	return amount{quota: x}
+	return amount{}
 }
 
 // throttleFault finds its host as a [siteFault] does, but heals each injection by itself and has measured evidence.

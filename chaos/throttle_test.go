@@ -34,7 +34,10 @@ func TestThrottleQuota(t *testing.T) {
 	if got := must(t, "throttle(leader, .50)").String(); got != "throttle(leader, 0.5)" {
 		t.Errorf("it prints as %s", got)
 	}
-	for _, quota := range []string{"", ", 0", ", -1", ", 0.0001", ", 2000", ", 10%", ", 100m", ", 20ms", ", NaN", ", half"} {
+	if got := must(t, "throttle(leader, 100m)").String(); got != "throttle(leader, 0.1)" {
+		t.Errorf("100m prints as %s", got)
+	}
+	for _, quota := range []string{"", ", 0", ", -1", ", 0.0001", ", 2000", ", 10%", ", 0.5m", ", 20ms", ", NaN", ", half"} {
 		if f, err := Parse("throttle(leader" + quota + ")"); err == nil {
 			t.Errorf("the quota %q is accepted as %v", quota, f)
 		}

@@ -5,6 +5,7 @@ import (
 
 	"nines/bench"
 	"nines/chaos"
+	"nines/internal/quantity"
 )
 
 // CPU is the CPU time that the nodes get, and what their work costs in virtual time. The zero value sets no limit, and
@@ -46,12 +47,14 @@ func (c *CPU) costField(name, about string, p *time.Duration, preset time.Durati
 }
 
 func cpuFields(c *CPU) []field {
+	quota := bounds{bench.MinQuota, bench.MaxQuota}
+	cpus := numberFrom(quantity.CPUs, &c.Limit, quota).describedAs("number of CPUs", anyOf(quota.schema("number"), matching(`^`+decimalPattern+` *m$`)))
 	return []field{{
 		name: "limit",
-		about: "CPU quota of every node for the whole trial, in CPUs, such as `0.5`. The fault `throttle` can lower it " +
+		about: "CPU quota of every node for the whole trial, in CPUs, such as `0.5` or `500m`. The fault `throttle` can lower it " +
 			"for a time.",
 		otherNames: "quota cpus cores limits",
-		codec:      unlessZero(&c.Limit, number(&c.Limit, bounds{bench.MinQuota, bench.MaxQuota})),
+		codec:      unlessZero(&c.Limit, cpus),
 		byDefault:  is(&c.Limit, 0).called("unlimited"),
 		condition:  true,
 	}, {

@@ -16,7 +16,7 @@ import (
 func fault(f *chaos.Fault) codec {
 	return codec{
 		read: func(d *decoder, path string, n *yaml.Node) {
-			if n.Kind != yaml.ScalarNode {
+			if !isText(n) {
 				d.failf(path, "found a %s: want a fault such as kill(leader)%s", kindName(n), matrixHint(path, n))
 				return
 			}

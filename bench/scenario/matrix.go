@@ -190,7 +190,7 @@ func (s *Scenario) expandMatrix(from origin, cat Catalog, sets []Set) Errors {
 		}
 		values = next
 	}
-	from.cell, from.variesT = true, s.variesTiming()
+	from.axes, from.variesT = len(s.Matrix), s.variesTiming()
 	var errs, unsupported Errors
 	worth := false // whether some cell has no faults, or a fault that a system supports
 	for _, v := range values {

@@ -123,3 +123,44 @@ func TestAxisName(t *testing.T) {
 		}
 	}
 }
+
+// A text reads the same in its field, in a matrix, in the record of that matrix, and after --set.
+func TestTextIsParsedOnce(t *testing.T) {
+	const file = "systems: [etcdraft]\nfaults: [{at: 1s, for: 1s, fault: kill(leader)}]\n"
+	const setting = "systems[0].prevote" // the catalog of the tests takes any text
+	for _, c := range []struct {
+		path, text string
+		isSyntax   bool // --set needs quotes around it
+	}{
+		{"faults[0].fault", `kill(leader) + mark("deploy: v2")`, false},
+		{"faults[0].fault", `kill(leader) + mark("deploy #2")`, false},
+		{setting, "deploy: v2", false},
+		{setting, "- one", false},
+		{setting, "&one two", false},
+		{setting, "one\ntwo", false},
+		{setting, `{"a": 1}`, true},
+		{setting, `"one"`, true},
+	} {
+		want := func(how, file string, sets ...Set) *Scenario {
+			t.Helper()
+			s, err := Parse("f.yaml", []byte(file), fakeCatalog(), sets...)
+			if err != nil {
+				t.Fatalf("%q %s: %v", c.text, how, err)
+			}
+			if cell := s.Cells()[0]; cell.Systems[0].Settings["prevote"] != c.text && cell.Faults[0].Fault.String() != c.text {
+				t.Errorf("%q %s: got %q and %v", c.text, how, cell.Systems[0].Settings["prevote"], cell.Faults[0].Fault)
+			}
+			return s
+		}
+		if !c.isSyntax {
+			want("after --set", file, Set{c.path, c.text})
+		}
+		want("quoted after --set", file, Set{c.path, fmt.Sprintf("%q", c.text)})
+		s := want("in a matrix", file+fmt.Sprintf("matrix: {%q: [%q]}", c.path, c.text))
+		want("in a record", string(reparse(t, s)))
+	}
+	s, err := Parse("f.yaml", []byte(file), fakeCatalog(), Set{"load", "rate: 7"})
+	if err != nil || s.Load.Rate != 7 {
+		t.Errorf("a mapping without braces: %v", err)
+	}
+}

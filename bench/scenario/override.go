@@ -142,7 +142,7 @@ func writeArgs(o Override) *yaml.Node {
 func verbatim(s *string) codec {
 	return codec{
 		read: func(d *decoder, path string, n *yaml.Node) {
-			if n.Kind != yaml.ScalarNode || strings.ContainsRune(n.Value, 0) {
+			if !isText(n) || strings.ContainsRune(n.Value, 0) {
 				d.failf(path, "found a %s: want a single value", kindName(n))
 			}
 			*s = n.Value

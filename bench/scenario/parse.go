@@ -48,7 +48,7 @@ func ParseNode(file string, n *yaml.Node, cat Catalog, sets ...Set) (*Scenario, 
 type origin struct {
 	file     string
 	read     func() (*yaml.Node, Errors) // returns a tree that the caller may modify
-	cell     bool                        // it is one cell of a matrix
+	axes     int                         // in a cell of a matrix, the number of axes, whose values are the last overrides
 	variesT  bool                        // it is a cell, and the unit T differs between the cells
 	checked  bool                        // the scenario was validated before, so unsupported faults are accepted; see [Recall]
 	builtin  bool                        // the scenario is built in, so only its overrides are the user's choice
@@ -83,13 +83,13 @@ func parse(from origin, cat Catalog, sets []Set) (s *Scenario, unsupported, errs
 		return nil, nil, errs
 	}
 	d := &decoder{
-		file: from.file, cat: cat, checked: from.checked, builtin: from.builtin, cell: from.cell, ownSizes: from.ownSizes,
+		file: from.file, cat: cat, checked: from.checked, builtin: from.builtin, cell: from.axes > 0, ownSizes: from.ownSizes,
 		sets: make(map[*yaml.Node]string),
 		at:   make(map[string]*yaml.Node),
 		bad:  make(map[string]bool),
 	}
-	for _, s := range sets {
-		d.apply(root, s)
+	for i, s := range sets {
+		d.apply(root, s, i >= len(sets)-from.axes)
 	}
 	s = new(Scenario)
 	file := schema(s, &cat)
@@ -107,7 +107,7 @@ func parse(from origin, cat Catalog, sets []Set) (s *Scenario, unsupported, errs
 		d.checkWhole(from.whole)
 		d.checkIdle(from)
 	}
-	if len(s.Matrix) == 0 && !from.cell { // expandMatrix collects those of a cell
+	if len(s.Matrix) == 0 && from.axes == 0 { // expandMatrix collects those of a cell
 		s.derived = nil
 	}
 	if s.variesTiming() || from.variesT {

@@ -20,7 +20,7 @@ import (
 func value(want string, parse func(text string) error, print func() *yaml.Node) codec {
 	return codec{
 		read: func(d *decoder, path string, n *yaml.Node) {
-			if n.Kind != yaml.ScalarNode {
+			if !isText(n) {
 				d.failf(path, "found a %s: want %s%s", kindName(n), want, matrixHint(path, n))
 			} else if err := parse(strings.TrimSpace(n.Value)); err != nil {
 				d.failf(path, "%w", err)

@@ -28,13 +28,13 @@ func ParseSet(text string) (Set, error) {
 }
 
 // apply modifies the tree before it is decoded, so that overrides are validated like the file.
-func (d *decoder) apply(root *yaml.Node, s Set) {
+func (d *decoder) apply(root *yaml.Node, s Set, ofAxis bool) {
 	steps, err := splitPath(s.Path)
 	if err == nil && !utf8.ValidString(s.Value) { // YAML would write invalid UTF-8 as !!binary, which reads back as another value
 		err = fmt.Errorf("%q is not valid UTF-8: want text", s.Value)
 	}
 	if err == nil {
-		err = d.descend(root, steps, s)
+		err = d.descend(root, steps, s, overrideValue(s.Value, ofAxis))
 	}
 	if err != nil {
 		d.errs = append(d.errs, &Error{File: d.file, Set: s.Path, Text: err.Error()})
@@ -63,13 +63,13 @@ func splitPath(path string) ([]string, error) {
 }
 
 // descend follows the path from n, creating missing nodes, and stores the value at its end.
-func (d *decoder) descend(n *yaml.Node, steps []string, s Set) error {
+func (d *decoder) descend(n *yaml.Node, steps []string, s Set, value *yaml.Node) error {
 	slot, err := d.slot(n, steps[0], s)
 	if err != nil {
 		return err
 	}
 	if len(steps) == 1 {
-		value := d.markOverride(s, valueOf(s.Value))
+		value = d.markOverride(s, value)
 		if s.Path == "systems" {
 			value = d.selectByLabel(*slot, value)
 		}
@@ -77,7 +77,7 @@ func (d *decoder) descend(n *yaml.Node, steps []string, s Set) error {
 		return nil
 	}
 	d.prepare(slot, steps, s)
-	return d.descend(*slot, steps[1:], s)
+	return d.descend(*slot, steps[1:], s, value)
 }
 
 // slot returns the location of a field or list item in n.
@@ -143,6 +143,29 @@ func (d *decoder) prepare(slot **yaml.Node, steps []string, s Set) {
 		*slot = m
 	}
 }
+
+// overrideValue reads the value of an override, so that a text stays as it was written, even with ": " or " #" in it.
+// A text that is also a YAML mapping or list keeps both readings, and its field chooses: see [isText].
+//
+// Quotes and brackets are syntax in the value of --set. In the value of an axis they may be part of a string, which has
+// been parsed with its file, and which a recorded scenario does not tell apart from a mapping or a list.
+func overrideValue(text string, ofAxis bool) *yaml.Node {
+	n := valueOf(text)
+	isSyntax := !ofAxis && n.Style&^yaml.TaggedStyle != 0
+	switch {
+	case isSyntax, n.Tag == "!!null":
+	case n.Kind == yaml.ScalarNode && ofAxis:
+		return textNode(text)
+	case n.Kind == yaml.ScalarNode:
+		return textNode(strings.TrimSpace(text))
+	default:
+		n.Value = text
+	}
+	return n
+}
+
+// isText reports whether a field that takes a single value can take n.Value.
+func isText(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode || n.Value != "" }
 
 // valueOf parses a value as YAML, or as a plain string if that fails.
 func valueOf(text string) *yaml.Node {

@@ -55,6 +55,18 @@ func Number(text string) (float64, error) {
 	return x, nil
 }
 
+// CPUs parses a number of CPUs, such as 0.5, or 500m as in Kubernetes.
+func CPUs(text string) (float64, error) {
+	digits, milli := strings.CutSuffix(text, "m")
+	x, err := Number(strings.TrimSpace(digits))
+	if err != nil {
+		return 0, fmt.Errorf("%q is not a number of CPUs: want one such as 0.5, or 500m for the same", text)
+	} else if milli {
+		x /= 1000
+	}
+	return x, nil
+}
+
 // rateSyntax captures the number of a rate and its period.
 var rateSyntax = regexp.MustCompile(`(?i)^(.*?) *(?:[rqt]ps|hz|(?:ops?|reqs?|requests?)?(?: *(?:/|per ) *([0-9.]*)([a-zµ]+))?)$`)
 

@@ -29,6 +29,10 @@ func TestNumber(t *testing.T) {
 	check(t, Number, map[string]float64{"1.1k": 1100, "1M": 1e6, "10_000": 1e4, "1e3": 1000}, "1m", "1k5", "k")
 }
 
+func TestCPUs(t *testing.T) {
+	check(t, CPUs, map[string]float64{"0.5": 0.5, "500m": 0.5, "1m": 0.001, "2": 2}, "m", "500ms", "50%")
+}
+
 func TestRate(t *testing.T) {
 	check(t, Rate, map[string]float64{
 		"100": 100, "100/s": 100, "2k ops/s": 2000, "500 QPS": 500, "600/min": 10, "5 per second": 5, "50/10s": 5,

@@ -46,6 +46,7 @@ func warningsAbout(s *scenario.Scenario) (all warnings) {
 		all.settings(c.Scenario)
 		all.faults(c.Scenario)
 		all.fractions(c.Scenario)
+		all.quota("cpu.limit", c.CPU.Limit)
 	}
 	return all
 }

@@ -141,6 +141,7 @@ func (w *warnings) faults(s *scenario.Scenario) {
 		if text := step.IdleArgument(s.CPU.Limit); text != "" {
 			w.idleInCell(path+".fault", "%s", text)
 		}
+		w.quota(path+".fault", step.HighestQuota())
 		injections := step.Episodes
 		if step.Episodes == 0 {
 			injections = len(chaos.Expand([]chaos.Step{step}, s.Seed, s.Duration))
@@ -156,6 +157,14 @@ func (w *warnings) faults(s *scenario.Scenario) {
 			w.inCell(path+".fault", "each-of has %d faults, but a trial has only %s, so some never happen: want one injection for each, with every or episodes",
 				choices, humanize.Count(injections, "injection"))
 		}
+	}
+}
+
+// quota warns of a CPU quota that is probably meant in millicores or as a percentage.
+func (w *warnings) quota(field string, cpus float64) {
+	const implausible = 32 // nodes of a benchmark hardly ever use that many
+	if cpus > implausible {
+		w.inCell(field, "a quota of %g CPUs is unlikely to limit a node: if you meant millicores, write %[1]gm", cpus)
 	}
 }
 

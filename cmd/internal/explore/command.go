@@ -13,6 +13,7 @@ import (
 
 	"nines/bench/explore"
 	"nines/bench/run/assembly"
+	"nines/bench/scenario"
 	"nines/cmd/internal/cmdline"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
@@ -120,8 +121,13 @@ func (c *Command) request(secrets *redact.Secrets, outside assembly.Outside) (r 
 		return r, exit.BadInput(err)
 	}
 	base := overrides.Source{File: "explore", Data: []byte("name: explore"), Outside: outside}
-	if r.Scenario, err = base.Read(secrets, explore.Placeholders(r.Given), changes, c.Set); err != nil {
-		return r, err
+	own := explore.Placeholders(r.Given)
+	if r.Scenario, err = base.Read(secrets, own, changes, c.Set); err != nil {
+		// In-process systems are searched in virtual time, which some fields need, such as cpu.limit.
+		own = append(own, scenario.Set{Path: "time", Value: string(scenario.Virtual)})
+		if r.Scenario, _ = base.Read(secrets, own, changes, c.Set); r.Scenario == nil {
+			return r, err
+		}
 	}
 	systems := r.Scenario.Systems
 	for _, y := range systems[max(0, len(systems)-len(c.Maelstrom)):] {
