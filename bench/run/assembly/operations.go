@@ -11,8 +11,9 @@ import (
 // Operations are the expected numbers of a trial's operations.
 type Operations struct {
 	Preload, Probes, Final float64
-	Load                   float64 // 0 in a closed loop, whose rate is unknown
-	Txns                   bool    // the load consists of transactions
+	Load                   float64       // 0 in a closed loop, whose rate is unknown
+	Period                 time.Duration // of the load and the probes, with the warm-up
+	Txns                   bool          // the load consists of transactions
 }
 
 // Total returns the number of all operations.
@@ -22,10 +23,11 @@ func (o Operations) Total() float64 { return o.Preload + o.Probes + o.Load + o.F
 const finalReadRate = 20_000
 
 // OperationsOf estimates the operations of a trial that runs all its remaining episodes.
-func OperationsOf(p Trial) Operations { return operationsIn(p, loadTime(p, math.MaxInt)) }
+func OperationsOf(p Trial) Operations { return operationsIn(p, Usual.loadTime(p, math.MaxInt)) }
 
 func operationsIn(p Trial, d time.Duration) (o Operations) {
 	s := p.Scenario
+	o.Period = d
 	o.Probes = s.Probes.Rate * float64(NodesOf(s, p.System)) * d.Seconds()
 	o.Final = min(float64(s.Workload.Keys), finalReadRate*(s.Settle+s.Load.Abandon).Seconds())
 	if s.Load.Arrivals != scenario.Closed {

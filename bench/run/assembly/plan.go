@@ -51,39 +51,54 @@ func NodesOf(s *scenario.Scenario, y scenario.System) int {
 	return s.Nodes
 }
 
-// trialOverhead is the typical overhead of a trial for start-up, preload, read-back and analysis.
-const trialOverhead = 2 * time.Second
+// A Pace is an assumption about what a scenario does not determine: how fast the machine is, and how soon the system
+// starts, fails over and recovers.
+type Pace int
 
-// virtualSpeedup is how many times faster than real time a lightly loaded cluster typically runs in virtual time.
-const virtualSpeedup = 100
+// The paces. Fast and Slow bound the range of an estimate.
+const (
+	Fast  Pace = iota // an idle machine, and a system that never has to be waited for
+	Usual             // for weighing trials against each other
+	Slow              // a busy machine, and a system that needs its timeouts in full
+)
 
-// virtualOverhead replaces [trialOverhead] in virtual time, where no election or settling is waited for.
-const virtualOverhead = 300 * time.Millisecond
+// of returns the value for the pace.
+func (at Pace) of(fast, usual, slow time.Duration) time.Duration {
+	return [...]time.Duration{fast, usual, slow}[at]
+}
 
 // Duration estimates the duration of a trial that runs all its remaining episodes.
-func Duration(p Trial) time.Duration { return durationFor(p, math.MaxInt) }
+func (at Pace) Duration(p Trial) time.Duration { return at.durationFor(p, math.MaxInt) }
 
-// DurationOfPart estimates the duration of a trial that ran only these episodes, and left the rest to a
+// DurationOfPart estimates the usual duration of a trial that ran only these episodes, and left the rest to a
 // continuation.
 func DurationOfPart(p Trial, e *results.Episodes) time.Duration {
 	if e == nil {
-		return Duration(p)
+		return Usual.Duration(p)
 	}
-	return durationFor(p, e.Planned-e.Left-e.First)
+	return Usual.durationFor(p, e.Planned-e.Left-e.First)
 }
 
-// virtualRate is a high estimate of the operations that a trial in virtual time performs per real
-// second.
-const virtualRate = 100_000
-
-func durationFor(p Trial, episodes int) time.Duration {
-	d := loadTime(p, episodes)
-	if p.Virtual() && p.Scenario.Load.Arrivals != scenario.Closed { // a closed loop has no idle time to skip
-		const longest = 365 * 24 * time.Hour // prevents overflow
-		busy := min(operationsIn(p, d).Total()/virtualRate, longest.Seconds())
-		return d/virtualSpeedup + time.Duration(busy*float64(time.Second)) + virtualOverhead
+func (at Pace) durationFor(p Trial, episodes int) time.Duration {
+	const year = 365 * 24 * time.Hour // prevents overflow
+	timeFor := func(ops float64, each time.Duration) time.Duration {
+		return time.Duration(min(ops*float64(each), float64(year)))
 	}
-	return d + costTime(p) + trialOverhead
+	d := at.loadTime(p, episodes)
+	ops := operationsIn(p, d)
+	if p.Virtual() { // the CPU time to start, to run the timers and for each operation, with their analysis
+		if p.Scenario.Load.Arrivals == scenario.Closed { // it has no idle time to skip, and its rate is unknown
+			return at.of(d/50, d, 5*d)
+		}
+		cpu := 100*time.Millisecond + d/400 + timeFor(ops.Total(), 15*time.Microsecond)
+		return cpu * at.of(1, 2, 6)
+	}
+	d += costTime(p) + at.of(time.Second, 2*time.Second, 4*time.Second) // start-up, preload, read-back and analysis
+	if h := HostFor(p); h.Open != nil || h.Name == Kubernetes {
+		// Servers may need the settle timeout to form a cluster, and again to converge.
+		d += at.of(0, 0, 2*p.Scenario.Settle) + timeFor(ops.Preload+ops.Final, at.of(0, 0, time.Millisecond))
+	}
+	return d
 }
 
 // costTime estimates how long the workload runs alone at the end of a trial, to measure its cost.
@@ -100,13 +115,13 @@ func costTime(p Trial) time.Duration {
 }
 
 // loadTime estimates the length of the warm-up and the measured period, with at most this many episodes.
-func loadTime(p Trial, episodes int) time.Duration {
+func (at Pace) loadTime(p Trial, episodes int) time.Duration {
 	s := p.Scenario
 	d := s.Duration
-	if e := chaos.EpisodesOf(s.Faults); e != nil {
-		const recovers = 2 * time.Second
+	if e := chaos.EpisodesOf(s.Faults); e != nil && at != Slow { // the slowest episodes fill the measured period
+		episode := at.of(min(e.For, cmp.Or(e.Hold, e.For)), faultDuration(p, e)+2*time.Second, 0) // with the recovery
 		n := min(episodes, e.Episodes-p.First)
-		d = min(d, e.At+time.Duration(n)*(faultDuration(p, e)+recovers+e.Rest+cmp.Or(e.Jitter, e.Rest)/2))
+		d = min(d, e.At+time.Duration(n)*(episode+e.Rest+cmp.Or(e.Jitter, e.Rest)/2))
 	}
 	return d + s.Warmup
 }

@@ -23,8 +23,14 @@ const (
 	keyMemory     = 400 // a key on an in-process node, besides its value in the state and in a snapshot
 	entryMemory   = 100 // a log entry, besides its value
 	serverMemory  = 10e6
-	summaryMemory = 30e3 // a trial's summary, which the report needs
-	sampleDisk    = 12   // one operation in samples.parquet
+	summaryMemory = 30e3  // a trial's summary, which the report needs
+	sampleDisk    = 16    // one operation in samples.parquet
+	trialDisk     = 100e3 // the other files of a trial, mostly summary.json
+	secondDisk    = 2e3   // what each second adds to them
+	faultDisk     = 40e3  // what each injection adds
+	chartsDisk    = 250e3 // the charts of one system, for each step of its faults up to chartedSteps
+	chartedSteps  = 20
+	reportDisk    = 1e6 // the rest of the report
 )
 
 // Generous bounds on the operations per second that one process generates in real time.
@@ -66,24 +72,39 @@ func (d demands) check(who, resource string, limit float64, limitCause string) e
 // together would fill its disk.
 func (m Machine) Check(trials []assembly.Trial) error {
 	var disk, report demands
-	samples := map[string]float64{} // operations per trial, by label, because all repeats have the same number
-	var allSamples float64
+	byLabel := map[string]assembly.Operations{} // all repeats have the same
+	var allSamples, files, charts float64
 	for _, p := range trials {
-		if _, seen := samples[p.Label]; !seen {
+		if _, seen := byLabel[p.Label]; !seen {
 			if err := m.memoryOf(p).check("a trial of "+p.Label, "memory", m.Memory, m.MemoryLimit); err != nil {
 				return err
 			}
 			if err := dataOf(p).check("a trial of "+p.Label, "disk space", m.Disk, freeSpace); err != nil {
 				return err
 			}
-			samples[p.Label] = assembly.OperationsOf(p).Total()
+			byLabel[p.Label] = assembly.OperationsOf(p)
+			if steps := len(p.Scenario.Faults); steps > 0 { // the first system also adds the charts that compare faults
+				charts = cmp.Or(charts, reportDisk) + chartsDisk*float64(min(steps, chartedSteps))
+			}
 		}
-		allSamples += samples[p.Label]
+		allSamples += byLabel[p.Label].Total()
+		files += trialDisk + secondDisk*byLabel[p.Label].Period.Seconds() + faultDisk*float64(injectionsOf(p.Scenario))
 	}
 	all := humanize.Count(len(trials), "trial")
 	report.add(float64(len(trials))*summaryMemory, "the summaries of %s (repeat, matrix)", all)
 	disk.add(allSamples*sampleDisk, "recording %s operations in %s (load.rate, duration, warmup, repeat)", formatCount(allSamples), all)
+	disk.add(files+charts+reportDisk, "the summaries and the report of %s (systems, repeat, matrix, faults)", all)
 	return cmp.Or(report.check("the report", "memory", m.Memory, m.MemoryLimit), disk.check("the run", "disk space", m.Disk, freeSpace))
+}
+
+// injectionsOf estimates how many faults a trial injects.
+func injectionsOf(s *scenario.Scenario) (n int) {
+	for _, f := range s.Faults {
+		if n += max(1, f.Episodes); f.Every > 0 {
+			n += int((s.Duration - f.At) / f.Every)
+		}
+	}
+	return n
 }
 
 const freeSpace = "the free space for the results directory"

@@ -114,3 +114,23 @@ func TestOverride(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// The sizes are those of the results directories of these runs.
+func TestDiskEstimateIsWithinAFactorOfTwo(t *testing.T) {
+	const small = "time: virtual; load: {rate: 100}; probes: {rate: 20}; "
+	const twoFaults = small + "systems: [etcdraft, paxos]; duration: 12s; workload: {keys: 20}; " +
+		"faults: [{at: 1s, for: 1s, fault: kill(follower)}, {at: 5s, for: 3s, fault: kill(leader)}]; "
+	for text, size := range map[string]float64{
+		"systems: [etcdraft]; time: virtual; duration: 5s; load: {rate: 100}": 1.2e6,
+		twoFaults + "repeat: 3":  5.6e6,
+		twoFaults + "repeat: 20": 18.5e6,
+		twoFaults + "matrix: {load.rate: [50, 100, 150, 200], nodes: [3, 5, 7]}":                      17.2e6,
+		small + "systems: [etcdraft]; faults: [{at: 2s, for: 3s, fault: kill(leader), episodes: 30}]": 4.9e6,
+	} {
+		half, twice := laptop(), laptop()
+		half.Disk, twice.Disk = size/2, 2*size
+		if trials := trialsOf(t, text); half.Check(trials) == nil || twice.Check(trials) != nil {
+			t.Errorf("%s: with half of %s: %v; with twice: %v", text, formatBytes(size), half.Check(trials), twice.Check(trials))
+		}
+	}
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"nines/analysis/claims"
 	"nines/analysis/threshold"
@@ -47,11 +46,7 @@ func runClaims(ctx context.Context, t console.Terminal, c *claimsRun) error {
 	if err != nil {
 		return err
 	}
-	var about time.Duration
-	for _, e := range all.Experiments {
-		about += runner.EstimateDuration(e.Scenario)
-	}
-	show.Line("%s: %s, about %s in all; results: %s", humanize.Count(len(all.Claims), "claim"), humanize.Count(len(all.Experiments), "run"), humanize.Span(about.Round(time.Second)), s.Dir)
+	show.Line("%s: %s, %s in all; results: %s", humanize.Count(len(all.Claims), "claim"), humanize.Count(len(all.Experiments), "run"), runner.Estimate(runner.PendingOf(plans...)...), s.Dir)
 	err = s.Run(ctx, show)
 	show.Close()
 	return s.Conclude(c.Output, t, err, nil)

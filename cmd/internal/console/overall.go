@@ -15,6 +15,7 @@ import (
 // the trials. A nil Overall ignores Stage and Advance.
 type Overall struct {
 	began time.Time
+	plan  Estimate
 	bar   *mpb.Bar // nil if the output cannot show bars
 
 	mu         sync.Mutex
@@ -27,8 +28,8 @@ type Overall struct {
 }
 
 // BeginOverall shows the progress of a command that is planned to take total, until the display is closed.
-func (d *Display) BeginOverall(total time.Duration) {
-	o := &Overall{began: time.Now(), later: total}
+func (d *Display) BeginOverall(total Estimate) {
+	o := &Overall{began: time.Now(), plan: total, later: total.Usual}
 	d.Overall = o
 	if d.bars == nil {
 		return
@@ -36,7 +37,7 @@ func (d *Display) BeginOverall(total time.Duration) {
 	style := mpb.BarStyle().Build()
 	byTime := mpb.BarFillerFunc(func(w io.Writer, s decor.Statistics) error {
 		s.Current = int64(time.Since(o.began))
-		s.Total = s.Current + int64(o.Left())
+		s.Total = s.Current + int64(o.Left().Usual)
 		return style.Fill(w, s)
 	})
 	head := func(decor.Statistics) string {
@@ -87,11 +88,17 @@ func (o *Overall) Advance(work time.Duration) {
 	o.stageEnds = time.Now().Add(time.Duration(pace * float64(o.expected-o.done)))
 }
 
-// Left estimates the time until the command ends.
-func (o *Overall) Left() time.Duration {
+// Left estimates the time until the command ends. Work whose pace has not been measured is as uncertain as the plan.
+func (o *Overall) Left() Estimate {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return max(0, time.Until(o.stageEnds)) + o.later
+	measured, planned := max(0, time.Until(o.stageEnds)), o.later
+	if o.done == 0 {
+		measured, planned = 0, measured+planned
+	}
+	part := float64(planned) / float64(max(1, o.plan.Usual))
+	with := func(whole time.Duration) time.Duration { return measured + time.Duration(part*float64(whole)) }
+	return Estimate{with(o.plan.Least), measured + planned, with(o.plan.Most)}
 }
 
 // Status shows what the current stage is doing, for a stage that knows how much time it has left. It needs
@@ -115,15 +122,35 @@ func (d *Display) TimeLeft() string {
 	return describeLeft(d.Overall.Left())
 }
 
-func describeLeft(left time.Duration) string {
-	if left < time.Second/2 {
+func describeLeft(left Estimate) string {
+	if left.Usual < time.Second/2 {
 		return ""
 	}
-	return ", about " + Estimate(left) + " left"
+	return ", " + left.String() + " left"
 }
 
-// Estimate formats an estimated duration, without the digits that it cannot know.
-func Estimate(d time.Duration) string {
+// An Estimate is how long some work will take.
+type Estimate struct {
+	Least time.Duration `json:"least_ns"`
+	Usual time.Duration `json:"estimate_ns"`
+	Most  time.Duration `json:"most_ns"`
+}
+
+// About returns an estimate that rests on a time limit, or on the pace so far.
+func About(d time.Duration) Estimate { return Estimate{d, d, d} }
+
+// IsRange reports whether the usual duration may be wrong by more than a factor of two.
+func (e Estimate) IsRange() bool { return e.Least < e.Usual/2 || e.Most/2 > e.Usual }
+
+// String returns text such as "about 40s" or "20s to 3m10s", without the digits that it cannot know.
+func (e Estimate) String() string {
+	if least, most := rounded(e.Least), rounded(e.Most); e.IsRange() && least != most {
+		return least + " to " + most
+	}
+	return "about " + rounded(e.Usual)
+}
+
+func rounded(d time.Duration) string {
 	precision := time.Second
 	switch {
 	case d > 10*time.Minute:

@@ -11,10 +11,10 @@ func TestOverallFollowsThePaceOfItsStage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := NewDisplay(io.Discard, false)
 		defer d.Close()
-		d.BeginOverall(160 * time.Second)
+		d.BeginOverall(About(160 * time.Second))
 		want := func(when string, left time.Duration) {
 			t.Helper()
-			if got := d.Overall.Left(); (got - left).Abs() > left/20 {
+			if got := d.Overall.Left().Usual; (got - left).Abs() > left/20 {
 				t.Errorf("%s: %v left, want %v", when, got, left)
 			}
 		}
@@ -31,5 +31,20 @@ func TestOverallFollowsThePaceOfItsStage(t *testing.T) {
 		d.Overall.Stage("second", time.Minute)
 		time.Sleep(20 * time.Second)
 		want("in the last stage", 40*time.Second)
+	})
+}
+
+func TestTimeLeftIsARangeUntilThePaceIsMeasured(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := NewDisplay(io.Discard, false)
+		defer d.Close()
+		d.BeginOverall(Estimate{Least: 20 * time.Second, Usual: 40 * time.Second, Most: 2 * time.Minute})
+		d.Overall.Stage("only", 40*time.Second)
+		before := d.TimeLeft()
+		time.Sleep(10 * time.Second)
+		d.Overall.Advance(10 * time.Second)
+		if after := d.TimeLeft(); before != ", 20s to 2m left" || after != ", about 30s left" {
+			t.Errorf("%q before any work, and %q after a quarter", before, after)
+		}
 	})
 }

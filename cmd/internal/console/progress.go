@@ -82,7 +82,7 @@ func (g *TrialProgress) remaining() string {
 	case g.Position.Total < 2:
 		return ""
 	}
-	return describeLeft(g.Position.Remaining - time.Since(g.began))
+	return describeLeft(About(g.Position.Remaining - time.Since(g.began)))
 }
 
 // ellipsis truncates text to width characters.

@@ -227,7 +227,7 @@ func (s *session) searchAll(ctx context.Context) (failed error) {
 	for i := range s.spaces {
 		total += s.timeLeft(&s.record.Searches[i])
 	}
-	s.show.BeginOverall(total)
+	s.show.BeginOverall(console.About(total))
 	for i := range s.spaces {
 		s.show.Overall.Stage(s.spaces[i].Label, s.timeLeft(&s.record.Searches[i]))
 		err := s.search(ctx, s.spaces[i], &s.record.Searches[i])

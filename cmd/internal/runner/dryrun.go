@@ -5,7 +5,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 
 	"nines/bench/run/assembly"
 	"nines/cmd/internal/console"
@@ -20,7 +19,7 @@ type DryRun struct {
 	ExistingPods podGroups                 `json:"existing_pods,omitempty"`
 	Runs         []dryScenario             `json:"runs"`
 	drySplit
-	duration time.Duration
+	duration console.Estimate
 }
 
 type dryScenario struct {
@@ -41,7 +40,7 @@ type dryGroup struct {
 }
 
 func newDryRun(cluster *results.KubernetesTarget, runs []Pending, existing podGroups) (*DryRun, error) {
-	d := &DryRun{Kubernetes: cluster, ExistingPods: existing, duration: Duration(runs...)}
+	d := &DryRun{Kubernetes: cluster, ExistingPods: existing, duration: Estimate(runs...)}
 	for _, r := range runs {
 		s := dryScenario{Name: r.Scenario.Name, Groups: []dryGroup{}, outline: outline(r.Scenario, r.Jobs)[0], search: r.Search != nil}
 		s.Warnings = assembly.Warnings(r.Scenario)
@@ -128,7 +127,7 @@ func (d *DryRun) print(w io.Writer, o console.Mode) error {
 		}
 	}
 	if len(d.Runs) > 1 {
-		fmt.Fprintf(&b, "\nTotal time: about %s for %s.\n", console.Estimate(d.duration), humanize.Count(len(d.Runs), "run"))
+		fmt.Fprintf(&b, "\nTotal time: %s for %s.\n", d.duration, humanize.Count(len(d.Runs), "run"))
 	}
 	d.drySplit.print(&b)
 	_, err := io.WriteString(w, b.String())

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"time"
 
 	"nines/cmd/internal/console"
@@ -17,7 +16,7 @@ type drySplit struct {
 	Slice    results.Slice `json:"slice,omitzero"`
 	Slices   []drySlice    `json:"slices,omitempty"`   // with --slice
 	Machines []dryMachines `json:"machines,omitempty"` // without it, for a long run
-	whole    time.Duration
+	whole    console.Estimate
 	groups   int
 	whyEmpty string
 }
@@ -26,12 +25,12 @@ type drySlice struct {
 	Slice    results.Slice `json:"slice"`
 	Trials   int           `json:"trials"`
 	Searches int           `json:"saturation_searches,omitempty"` // each chooses further trials as it goes
-	Estimate time.Duration `json:"estimate_ns"`
+	console.Estimate
 }
 
 type dryMachines struct {
-	Count    int           `json:"count"`
-	Estimate time.Duration `json:"estimate_ns"` // of the longest slice
+	Count            int `json:"count"`
+	console.Estimate     // of the longest slice
 }
 
 // longRun is the duration from which a dry run suggests several machines.
@@ -79,7 +78,7 @@ func (v Division) estimate() drySplit {
 		d.Slices = v.estimateSlices(v.Slice.Count)
 		return d
 	}
-	if d.whole < longRun {
+	if d.whole.Usual < longRun {
 		return drySplit{}
 	}
 	for _, count := range []int{2, 4, 8, 16} {
@@ -95,7 +94,7 @@ func (v Division) estimate() drySplit {
 func (v Division) estimateSlices(count int) []drySlice {
 	all := make([]drySlice, count)
 	for i, runs := range v.Among(count) {
-		all[i] = drySlice{Slice: results.Slice{Index: i + 1, Count: count}, Estimate: Duration(runs...)}
+		all[i] = drySlice{Slice: results.Slice{Index: i + 1, Count: count}, Estimate: Estimate(runs...)}
 		for _, r := range runs {
 			if r.Search != nil {
 				all[i].Searches++
@@ -107,26 +106,24 @@ func (v Division) estimateSlices(count int) []drySlice {
 	return all
 }
 
-func longest(all []drySlice) (d time.Duration) {
+func longest(all []drySlice) (d console.Estimate) {
 	for _, s := range all {
-		d = max(d, s.Estimate)
+		d = console.Estimate{Least: max(d.Least, s.Least), Usual: max(d.Usual, s.Usual), Most: max(d.Most, s.Most)}
 	}
 	return d
 }
 
 func (d *drySplit) print(w io.Writer) {
 	if d.Machines != nil {
-		var counts, times []string
-		for _, m := range d.Machines {
-			counts = append(counts, strconv.Itoa(m.Count))
-			times = append(times, console.Estimate(m.Estimate))
-		}
-		fmt.Fprintf(w, "\nWith --slice on %s machines: about %s.\n", humanize.Either(counts), humanize.Either(times))
+		fmt.Fprintln(w)
+	}
+	for _, m := range d.Machines {
+		fmt.Fprintf(w, "With --slice on %d machines: %s.\n", m.Count, m.Estimate)
 	}
 	if d.Slices == nil {
 		return
 	}
-	fmt.Fprintf(w, "\nOn %s: about %s, instead of %s on one.\n", humanize.Count(len(d.Slices), "machine"), console.Estimate(longest(d.Slices)), console.Estimate(d.whole))
+	fmt.Fprintf(w, "\nOn %s: %s, instead of %s on one.\n", humanize.Count(len(d.Slices), "machine"), longest(d.Slices), d.whole)
 	for _, s := range d.Slices[:min(d.groups, len(d.Slices))] {
 		mark := ""
 		if s.Slice == d.Slice {
@@ -136,7 +133,7 @@ func (d *drySplit) print(w io.Writer) {
 		if s.Searches > 0 {
 			work += " and the maximum throughput of " + humanize.Count(s.Searches, "system")
 		}
-		fmt.Fprintf(w, "  Slice %s: %s, about %s%s\n", s.Slice, work, console.Estimate(s.Estimate), mark)
+		fmt.Fprintf(w, "  Slice %s: %s, %s%s\n", s.Slice, work, s.Estimate, mark)
 	}
 	if d.groups < len(d.Slices) {
 		fmt.Fprintf(w, "  The other slices are empty. %s\n", d.whyEmpty)

@@ -6,16 +6,17 @@ import (
 	"time"
 
 	"nines/bench/run/assembly"
+	"nines/cmd/internal/console"
 )
 
 // duration estimates how long the trials take on this machine.
-func (j Jobs) duration(todo []assembly.Trial) time.Duration {
-	return j.durationOn(runtime.GOMAXPROCS(0), j.Limit(todo, false), todo)
+func (j Jobs) duration(at assembly.Pace, todo []assembly.Trial) time.Duration {
+	return j.durationOn(at, runtime.GOMAXPROCS(0), j.Limit(todo, false), todo)
 }
 
 // durationOn estimates how long the trials take on a machine that runs at most limit at once. It follows [dispatcher]
 // and [admission] on an idle machine.
-func (j Jobs) durationOn(cpus, limit int, todo []assembly.Trial) time.Duration {
+func (j Jobs) durationOn(at assembly.Pace, cpus, limit int, todo []assembly.Trial) time.Duration {
 	together := limit
 	if j == AutoJobs { // servers are limited by their CPU time, whereas in-process systems under faults hardly use any
 		together = min(limit, max(1, int(float64(cpus)*maxCPU/assumedDemand)))
@@ -23,7 +24,7 @@ func (j Jobs) durationOn(cpus, limit int, todo []assembly.Trial) time.Duration {
 	var virtual, alone, start time.Duration
 	var ends []time.Duration // of the trials in real time that may be running together
 	for _, p := range todo {
-		switch d := assembly.Duration(p); {
+		switch d := at.Duration(p); {
 		case p.Virtual():
 			virtual += d
 		case together == 1 || !j.shares(p):
@@ -43,10 +44,10 @@ func (j Jobs) durationOn(cpus, limit int, todo []assembly.Trial) time.Duration {
 
 // speedup returns how many of the trials are expected to run at once, on average.
 func (j Jobs) speedup(todo []assembly.Trial) float64 {
-	return max(1, float64(new(estimator).left(todo))/float64(max(1, j.duration(todo))))
+	return max(1, float64(new(estimator).left(todo))/float64(max(1, j.duration(assembly.Usual, todo))))
 }
 
-// NominalDuration is like [Duration], but for a machine with two CPUs and enough memory, so it is the same everywhere.
+// NominalDuration is like the usual value of [Estimate], but for a machine with two CPUs and enough memory, so it is the same everywhere.
 func NominalDuration(runs ...Pending) time.Duration {
 	const cpus = 2
 	return sumDurations(runs, func(r Pending) time.Duration {
@@ -54,13 +55,16 @@ func NominalDuration(runs ...Pending) time.Duration {
 		if r.Trials[0].Virtual() {
 			limit = cpus
 		}
-		return r.Jobs.durationOn(cpus, limit, r.Trials)
+		return r.Jobs.durationOn(assembly.Usual, cpus, limit, r.Trials)
 	})
 }
 
-// Duration estimates how long runs take, one after another. A search counts with its time limit.
-func Duration(runs ...Pending) time.Duration {
-	return sumDurations(runs, func(r Pending) time.Duration { return r.Jobs.duration(r.Trials) })
+// Estimate estimates how long runs take, one after another. A search counts with its time limit.
+func Estimate(runs ...Pending) console.Estimate {
+	total := func(at assembly.Pace) time.Duration {
+		return sumDurations(runs, func(r Pending) time.Duration { return r.Jobs.duration(at, r.Trials) })
+	}
+	return console.Estimate{Least: total(assembly.Fast), Usual: total(assembly.Usual), Most: total(assembly.Slow)}
 }
 
 func sumDurations(runs []Pending, ofTrials func(Pending) time.Duration) (total time.Duration) {

@@ -112,7 +112,7 @@ func pointAtCluster(ctx context.Context, c *trialproc.Child, target *kubetarget.
 		target.ShowPrompts(w)
 	}
 	if c.Env, err = target.Env(); err == nil && use == assembly.InPods {
-		err = target.Verify(ctx, assembly.Duration(p))
+		err = target.Verify(ctx, assembly.Usual.Duration(p))
 	}
 	if err == nil && assembly.SelectsPods(p) { // an earlier trial may have left the workload incomplete
 		_, err = selectedPods(ctx, target, p)

@@ -23,7 +23,6 @@ func outline(s *scenario.Scenario, jobs Jobs) []string {
 	if assembly.HostOf(s.Host, "").Simulated {
 		return []string{fmt.Sprintf("%s: %s in the simulator; each control has its own load, faults and seed", s.Name, humanize.Count(len(assembly.Plan(s)), "trial"))}
 	}
-	all := Duration(Pending{Trials: assembly.Plan(s), Jobs: jobs})
 	first := fmt.Sprintf("%s: %s; %s for %s each", s.Name, describeSystems(s), describeLoad(s), humanize.Span(s.Duration))
 	if e := chaos.EpisodesOf(s.Faults); e != nil {
 		var longest time.Duration
@@ -38,7 +37,7 @@ func outline(s *scenario.Scenario, jobs Jobs) []string {
 	if s.Repeat > 1 {
 		first += fmt.Sprintf(", %d times", s.Repeat)
 	}
-	first += fmt.Sprintf("; about %s in all", humanize.Span(max(time.Second, all.Round(time.Second))))
+	first += fmt.Sprintf("; %s in all", Estimate(Pending{Trials: assembly.Plan(s), Jobs: jobs}))
 	lines := []string{first}
 	for _, g := range scenario.Groups(s.Matrix) {
 		lines = append(lines, "each with "+describeAxes(g))
@@ -81,11 +80,6 @@ func describeAxes(group []scenario.Axis) string {
 		all = append(all, strings.Join(one, " "))
 	}
 	return strings.Join(all, ", or ")
-}
-
-// EstimateDuration estimates how long a run of the scenario takes.
-func EstimateDuration(s *scenario.Scenario) time.Duration {
-	return Duration(Pending{Trials: assembly.Plan(s)})
 }
 
 // Notices returns the warnings and notes to show before a run, a search or a dry run.

@@ -36,7 +36,7 @@ func TestOutline(t *testing.T) {
 			"faults",
 			"systems: [single, etcdraft, hashiraft]\nload: {rate: 500}\nduration: 3m\n" +
 				"faults: [{at: 5s, for: 4s, fault: kill(leader)}, {at: 2m, every: 10s, for: 500ms, fault: isolate(any)}]",
-			2, []string{" 100 ", " 300 ", " 9m18s"},
+			2, []string{" 100 ", " 300 ", " 9m20s"},
 		},
 		{
 			"closed loop",

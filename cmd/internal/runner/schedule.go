@@ -117,11 +117,11 @@ func (c *scheduler) remaining() time.Duration {
 	for _, j := range c.queue.todo {
 		todo = append(todo, j.Trial)
 	}
-	concurrency := float64(c.queue.limit)
-	if c.queue.jobs.auto() && c.queue.todo[0].shared {
-		if c.tempo.was == 0 {
-			return 0
-		}
+	concurrency, shared := float64(c.queue.limit), c.queue.jobs.auto() && c.queue.todo[0].shared
+	if c.tempo.was == 0 && (shared || Estimate(Pending{Trials: todo, Jobs: 1}).IsRange()) {
+		return 0 // unknown until a trial has ended
+	}
+	if shared {
 		busy := c.tempo.was
 		for _, j := range c.queue.running {
 			busy += time.Since(j.began)
@@ -193,7 +193,7 @@ func (p *estimator) took(expected, d time.Duration) {
 // left estimates how long the trials will take.
 func (p *estimator) left(todo []assembly.Trial) (d time.Duration) {
 	for _, t := range todo {
-		d += assembly.Duration(t)
+		d += assembly.Usual.Duration(t)
 	}
 	if p.expected > 0 {
 		d = time.Duration(float64(d) * float64(p.was) / float64(p.expected))

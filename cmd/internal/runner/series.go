@@ -157,15 +157,15 @@ func OpenSeries(dir string, show *console.Display, outside ...scenario.SystemEnt
 
 // Run runs the missing trials and writes the report of each run.
 func (s *Series) Run(ctx context.Context, show *console.Display) error {
-	var total time.Duration
+	var runs []Pending
 	for _, m := range s.members {
-		total += s.expected(m)
+		runs = append(runs, Pending{Trials: m.trials, Jobs: s.jobs})
 	}
-	if total > 0 {
+	if total := Estimate(runs...); total.Usual > 0 {
 		show.BeginOverall(total)
 	}
 	for i, m := range s.members {
-		show.Overall.Stage(fmt.Sprintf("run %d of %d", i+1, len(s.members)), s.expected(m))
+		show.Overall.Stage(fmt.Sprintf("run %d of %d", i+1, len(s.members)), Estimate(runs[i]).Usual)
 		if ctx.Err() != nil {
 			return fmt.Errorf("%w after %d of %s", exit.ErrInterrupted, i, humanize.Count(len(s.members), "run"))
 		}
@@ -174,10 +174,6 @@ func (s *Series) Run(ctx context.Context, show *console.Display) error {
 		}
 	}
 	return nil
-}
-
-func (s *Series) expected(m member) time.Duration {
-	return Duration(Pending{Trials: m.trials, Jobs: s.jobs})
 }
 
 func (s *Series) one(ctx context.Context, m member, which string, show *console.Display) error {

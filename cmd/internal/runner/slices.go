@@ -104,7 +104,7 @@ func describeSlice(slice results.Slice, trials []assembly.Trial, jobs Jobs) stri
 	if len(trials) == 0 {
 		return fmt.Sprintf("slice %s: none of these trials", slice)
 	}
-	return fmt.Sprintf("slice %s: %d of these trials, about %s", slice, len(trials), console.Estimate(Duration(Pending{Trials: trials, Jobs: jobs})))
+	return fmt.Sprintf("slice %s: %d of these trials, %s", slice, len(trials), Estimate(Pending{Trials: trials, Jobs: jobs}))
 }
 
 // outline returns the lines that describe the run before it starts.

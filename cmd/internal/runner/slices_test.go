@@ -98,9 +98,9 @@ func failoverTable(t testing.TB) *scenario.Scenario {
 func longestOfSix(s *scenario.Scenario) float64 {
 	var longest time.Duration
 	for _, trials := range trialsOfSlices(s, 6) {
-		longest = max(longest, Duration(Pending{Trials: trials}))
+		longest = max(longest, Estimate(Pending{Trials: trials}).Usual)
 	}
-	return longest.Seconds() / Duration(Pending{Trials: assembly.Plan(s)}).Seconds()
+	return longest.Seconds() / Estimate(Pending{Trials: assembly.Plan(s)}).Usual.Seconds()
 }
 
 func TestSixSlicesOfTheFailoverTable(t *testing.T) {

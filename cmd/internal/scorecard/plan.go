@@ -31,7 +31,10 @@ type systemPlan struct {
 }
 
 // stepTimes is how long the steps of a system are expected to take.
-type stepTimes struct{ runs, search, load time.Duration }
+type stepTimes struct {
+	runs, search, load time.Duration
+	steps              []runner.Pending
+}
 
 // A plannedStep is a run in the directory Name below that of its system.
 type plannedStep struct {
@@ -149,10 +152,10 @@ func estimate(plans []systemPlan) error {
 			return err
 		}
 		n := len(p.Runs)
-		p.times = stepTimes{runs: runner.Duration(steps[:n]...)}
+		p.times = stepTimes{runs: runner.Estimate(steps[:n]...).Usual, steps: steps}
 		if p.Speed != nil {
-			p.times.search = runner.Duration(steps[n])
-			p.times.load = runner.Duration(steps[n+1])
+			p.times.search = runner.Estimate(steps[n]).Usual
+			p.times.load = runner.Estimate(steps[n+1]).Usual
 		}
 	}
 	return nil

@@ -62,8 +62,8 @@ func (r *scoreRun) goOnInRealTime(ctx context.Context, p systemPlan, stuck *stuc
 	for _, step := range again.Runs {
 		pending = append(pending, step.pending())
 	}
-	r.show.Overall.Extend(runner.Duration(pending...))
-	r.show.Overall.Stage("scorecard: "+p.System+" in real time", runner.Duration(pending...))
+	r.show.Overall.Extend(runner.Estimate(pending...).Usual)
+	r.show.Overall.Stage("scorecard: "+p.System+" in real time", runner.Estimate(pending...).Usual)
 	return r.runSteps(ctx, again, r.output)
 }
 

@@ -48,14 +48,15 @@ func (r *scoreRun) writeCard() error {
 func (r *scoreRun) measure(ctx context.Context, plans []systemPlan) {
 	r.show = console.NewDisplay(r.terminal.Err, r.output.Quiet)
 	defer r.show.Close()
-	var total, virtual time.Duration
+	var virtual time.Duration
+	var steps []runner.Pending
 	for _, p := range plans {
-		total += p.times.runs + p.times.search + p.times.load
+		steps = append(steps, p.times.steps...)
 		if p.virtual() {
 			virtual += p.times.runs
 		}
 	}
-	r.show.BeginOverall(total)
+	r.show.BeginOverall(runner.Estimate(steps...))
 	r.show.Overall.Stage("scorecard: trials in virtual time", virtual)
 	passed := r.runVirtual(ctx, plans)
 	var searched []systemPlan

@@ -104,10 +104,10 @@ func TestDurationEstimatesOfParts(t *testing.T) {
 	e := &results.Episodes{Planned: 10, Part: 1, Left: 7}
 	next, _ := p.Rest(&results.Facts{Episodes: e})
 	for _, c := range []struct{ got, want time.Duration }{
-		{assembly.Duration(p), 53 * time.Second},
+		{assembly.Usual.Duration(p), 53 * time.Second},
 		{assembly.DurationOfPart(p, nil), 53 * time.Second},
 		{assembly.DurationOfPart(p, e), 21500 * time.Millisecond},
-		{assembly.Duration(next), 39500 * time.Millisecond},
+		{assembly.Usual.Duration(next), 39500 * time.Millisecond},
 	} {
 		if c.got != c.want {
 			t.Errorf("%v, want %v", c.got, c.want)
