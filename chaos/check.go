@@ -31,7 +31,7 @@ func checkSimple(f Fault, n int, shards []group) error {
 	}
 	var first error
 	for _, name := range defaultShards(shards, 0) {
-		err := checkOnShard(f, clusterState{n: n, shards: shards, defaultShard: name})
+		err := checkOnShard(f, clusterState{n: n, instances: InstancesNeeded(f), shards: shards, defaultShard: name})
 		if err == nil {
 			return nil
 		}

@@ -11,12 +11,13 @@ import (
 
 // clusterState is the input to target selection. Nodes are numbered from 0.
 type clusterState struct {
-	n       int
-	leader  int              // -1 if there is no leader, or if each shard has its own
-	point   *pointRoles      // nil except at a failpoint
-	down    func(int) bool   // reports whether a node is down; nil if all nodes are up
-	applied func(int) uint64 // a node's applied index; nil if all are equal
-	order   func(int) []int  // draws a permutation of 0..n-1, once for each random target
+	n         int
+	instances int              // of the application
+	leader    int              // -1 if there is no leader, or if each shard has its own
+	point     *pointRoles      // nil except at a failpoint
+	down      func(int) bool   // reports whether a node is down; nil if all nodes are up
+	applied   func(int) uint64 // a node's applied index; nil if all are equal
+	order     func(int) []int  // draws a permutation of 0..n-1, once for each random target
 
 	shards       []group // nil unless the shards are groups of nodes
 	defaultShard string  // the shard of the targets that name none; "" if those refer to the whole cluster
@@ -92,6 +93,15 @@ func (c *chooser) resolveFixed(s selector) error {
 		nodes = []int{c.point.coordinator}
 	case clients:
 		nodes = []int{c.n}
+	case instance:
+		for i := range c.instances {
+			if s.count == 0 || s.count == i+1 {
+				nodes = append(nodes, c.n+i)
+			}
+		}
+		if nodes == nil {
+			return fmt.Errorf("there is no %s: the application has %s", s, humanize.Count(c.instances, "instance"))
+		}
 	case all, rolling, wholeShard:
 		nodes = g.nodes
 	default:

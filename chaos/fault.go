@@ -299,7 +299,7 @@ func inject(ctx context.Context, t Target, parts []*fault) (Injected, error) {
 	calls := make([]activePart, len(parts))
 	for _, i := range injectionOrder(parts) {
 		p := parts[i]
-		calls[i] = t.parts.begin(p, t.namesOf(chosen[i]))
+		calls[i] = t.parts.begin(p, t.namesOf(p, chosen[i]))
 		if p.kind.Name == killName { // the kill skips nodes whose power a host-down in the same fault has already cut
 			rest := slices.DeleteFunc(slices.Clone(chosen[i][0]), func(n int) bool { return slices.Contains(silent, n) })
 			if len(rest) == 0 {
@@ -308,6 +308,9 @@ func inject(ctx context.Context, t Target, parts []*fault) (Injected, error) {
 			chosen[i] = [][]int{rest}
 		}
 		in, err := p.kind.inject(ctx, t, p, chosen[i])
+		if in != nil && p.instancesNeeded() > 0 {
+			in = instanceFault{in}
+		}
 		if err != nil {
 			if len(done) > 0 {
 				err = partlyInjected{err}

@@ -17,7 +17,7 @@ func killNodes(ctx context.Context, t Target, f *fault, on [][]int) (Injected, e
 
 // downNodes stops nodes with the given Killer.
 func downNodes(ctx context.Context, t Target, f *fault, by Killer, on []int) (Injected, error) {
-	nodes := t.Cluster.Nodes()
+	nodes := t.endsOf(f)
 	k := &killedNodes{cluster: t.Cluster, by: by, holds: t.holds}
 	for _, i := range on {
 		if err := k.kill(ctx, nodes[i]); err != nil {

@@ -259,7 +259,9 @@ func checkDisjoint(f *fault, on [][]int, n int) error {
 	for s, nodes := range on {
 		for _, i := range nodes {
 			if other, ok := side[i]; ok {
-				if i == n {
+				if i >= n && f.instancesNeeded() > 0 {
+					return errors.New("an instance of the application would be on two sides")
+				} else if i == n {
 					return errors.New("the clients would be on two sides")
 				}
 				return fmt.Errorf("n%d would be on two sides, %s and %s", i+1, f.on[other], f.on[s])

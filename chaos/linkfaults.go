@@ -106,15 +106,19 @@ func (w *linkFaults) healLinks(faults []linkFault) {
 
 // count adds to a link's totals.
 func (w *linkFaults) count(x link, now LinkHarm) {
-	done := w.harm[x]
 	w.uncounted = w.uncounted || now.Uncounted
-	w.harm[x] = LinkHarm{
-		Dropped:    done.Dropped + now.Dropped,
-		Delayed:    done.Delayed + now.Delayed,
-		Duplicated: done.Duplicated + now.Duplicated,
-		Reordered:  done.Reordered + now.Reordered,
-		Broken:     done.Broken + now.Broken,
-		Appends:    done.Appends + now.Appends,
+	w.harm[x] = w.harm[x].Plus(now)
+}
+
+// Plus returns the sums of the counts. It is an implementation detail of nines.
+func (h LinkHarm) Plus(more LinkHarm) LinkHarm {
+	return LinkHarm{
+		Dropped:    h.Dropped + more.Dropped,
+		Delayed:    h.Delayed + more.Delayed,
+		Duplicated: h.Duplicated + more.Duplicated,
+		Reordered:  h.Reordered + more.Reordered,
+		Broken:     h.Broken + more.Broken,
+		Appends:    h.Appends + more.Appends,
 	}
 }
 
@@ -139,12 +143,7 @@ func (w *linkFaults) describe() string {
 	var total LinkHarm
 	affected := 0
 	for _, h := range w.harm {
-		total.Dropped += h.Dropped
-		total.Delayed += h.Delayed
-		total.Duplicated += h.Duplicated
-		total.Reordered += h.Reordered
-		total.Broken += h.Broken
-		total.Appends += h.Appends
+		total = total.Plus(h)
 		if h != (LinkHarm{}) {
 			affected++
 		}

@@ -21,13 +21,13 @@ func (f *fault) namesClients() bool {
 	return slices.ContainsFunc(f.on, func(s selector) bool { return s.role == clients })
 }
 
-// endpoints returns how many link ends the fault can affect in a cluster of n nodes. The clients count
-// only if the fault names them.
+// endpoints returns how many link ends the fault can affect in a cluster of n nodes. The clients and
+// the instances of an application count only if the fault names them.
 func (f *fault) endpoints(n int) int {
 	if f.namesClients() {
 		return n + 1
 	}
-	return n
+	return n + f.instancesNeeded()
 }
 
 // linksWhere returns the links that satisfy the predicate.
@@ -115,10 +115,7 @@ type networkFault struct {
 }
 
 func newNetworkFault(t Target, f *fault, on [][]int) *networkFault {
-	names := t.Cluster.Nodes()
-	if f.namesClients() {
-		names = append(slices.Clip(names), Clients)
-	}
+	names := t.endsOf(f)
 	return &networkFault{
 		linker: t.Cluster.(Linker), names: names, harm: make(map[link]LinkHarm),
 		kind: f.kind.Name, on: nodeNamesOf(names, on), arrow: f.arrow, splits: f.kind.shape == sides && !f.namesClients(),

@@ -43,6 +43,7 @@ func (c *call) targets() {
 	case len(written) > 1 && (k.shape == oneTarget || k.shape == targetOrArrow && !isArrow):
 		c.notA(arg, "one target")
 	}
+	c.checkInstances(arg)
 	for _, s := range k.implied {
 		s.shard = f.on[0].shard // a follower's leader is in the same shard
 		f.on = append(f.on, s)
@@ -60,6 +61,9 @@ func (c *call) selector(t span) selector {
 		return selector{role: rolling}
 	case t.Text == holderWord.Name:
 		return selector{role: holder}
+	case instanceSyntax.MatchString(t.Text):
+		number, _ := strconv.Atoi(t.Text[len(applicationWord):]) // 0 without one
+		return selector{role: instance, count: number}
 	case t.Text == Clients:
 		if !k.clients {
 			c.fail(t.Pos, "%s does not apply to the clients: want nodes, or a network fault such as partition(leader | clients)", k.Name)
@@ -137,6 +141,8 @@ func (c *call) node(t span) int {
 		return n
 	case t.Text == holderWord.Name:
 		c.fail(t.Pos, "the holder is no node, so it cannot be in a list: want a fault of its own, as in crash(holder) + crash(n1)")
+	case instanceSyntax.MatchString(t.Text):
+		c.fail(t.Pos, "%s is no node, so it cannot be in a list: want app, or a fault of its own, as in crash(app1) + crash(app2)", t.Text)
 	default:
 		name, rest := t.Word()
 		_, qualified := rest.Inside("(", ")")

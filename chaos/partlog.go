@@ -47,6 +47,10 @@ func (l *partLog) begin(f *fault, nodes []string) activePart {
 		effect = bench.EffectUnsteady
 	}
 	p := bench.FaultPart{Kind: f.kind.Name, Graceful: f.graceful, Nodes: distinct(nodes), Effect: effect, Origin: l.origin, From: time.Since(l.base)}
+	if f.instancesNeeded() > 0 {
+		p.Instances = slices.DeleteFunc(p.Nodes, func(name string) bool { return !instanceSyntax.MatchString(name) })
+		p.Nodes, p.Effect = nil, bench.EffectUnharmed
+	}
 	return activePart{FaultPart: p}
 }
 

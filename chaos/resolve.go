@@ -25,7 +25,7 @@ var (
 // clusterState returns the layout of the cluster, without the status of its nodes.
 func (t Target) clusterState(parts []*fault) clusterState {
 	nodes := t.Cluster.Nodes()
-	w := clusterState{n: len(nodes), leader: -1, shards: shardsOf(t.Cluster), order: t.Rand.Perm}
+	w := clusterState{n: len(nodes), instances: len(instancesOf(t.Cluster)), leader: -1, shards: shardsOf(t.Cluster), order: t.Rand.Perm}
 	if t.at != nil {
 		w.point = pointRolesOf(t.at, nodes)
 	}
@@ -134,11 +134,12 @@ func chooseFor(parts []*fault, w clusterState) ([][][]int, error) {
 	return chosen, nil
 }
 
-// namedTargets pairs the selectors of all parts with the names of their nodes. The clients are not a node.
+// namedTargets pairs the selectors of all parts with the names of their nodes. The clients are not a node, and
+// a fault of the application has no targets among the nodes.
 func namedTargets(nodes []string, parts []*fault, chosen [][][]int) (targets []bench.Target) {
 	for i, p := range parts {
 		for j, s := range p.on {
-			if s.role != clients {
+			if s.role != clients && p.instancesNeeded() == 0 {
 				targets = append(targets, bench.Target{Name: s.String(), Nodes: nodeNamesOf(nodes, chosen[i][j:j+1])[0]})
 			}
 		}
@@ -146,10 +147,9 @@ func namedTargets(nodes []string, parts []*fault, chosen [][][]int) (targets []b
 	return targets
 }
 
-// namesOf returns the names of the nodes of a call's targets. The clients have the index after the last node.
-func (t Target) namesOf(on [][]int) []string {
-	names := append(slices.Clone(t.Cluster.Nodes()), Clients)
-	return slices.Concat(nodeNamesOf(names, on)...)
+// namesOf returns the names of a call's targets.
+func (t Target) namesOf(f *fault, on [][]int) []string {
+	return slices.Concat(nodeNamesOf(t.endsOf(f), on)...)
 }
 
 // turn returns the counter that rotates the target "leader" through the nodes of a leaderless cluster, and

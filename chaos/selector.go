@@ -9,7 +9,7 @@ import (
 // A selector names the nodes that a fault targets. It is resolved to actual nodes at injection.
 type selector struct {
 	role  role
-	count int    // number of nodes, for roles such as random(2)
+	count int    // number of nodes, for roles such as random(2); or the number of an instance
 	nodes []int  // 1-based node numbers, if the role is listed
 	shard string // the shard that it names, as in leader(s2), or ""
 }
@@ -26,8 +26,9 @@ const (
 	rolling // all nodes, one at a time
 	coordinator
 	wholeShard
-	clients // the load generator, whose index follows that of the last node
-	holder  // only while a call is parsed: see holderKinds
+	clients  // the load generator, whose index follows that of the last node
+	instance // of the application: one by its number, or all. Their indices follow that of the last node too
+	holder   // only while a call is parsed: see holderKinds
 	follower
 	participant
 	lagging
@@ -91,7 +92,10 @@ func TargetWords() []TargetWord {
 		list = append(list, TargetWord{w.Name + "(2)", w.Means})
 	}
 	return append(list, TargetWord{Clients, "The clients' end of the network. Only network faults take it, as in partition(leader | clients). " +
-		"A fault that does not name it leaves those links intact"}, holderWord)
+		"A fault that does not name it leaves those links intact"},
+		TargetWord{applicationWord, "Every instance of the scenario's application, and app2 is the second. Instances are no nodes. " +
+			"crash, stop, pause and the network faults that take clients take it, as in isolate(app1) or delay(app -> leader, 50ms). " +
+			"A fault that names neither it nor clients leaves its links intact"}, holderWord)
 }
 
 // targetNames lists the targets for an error message. One example of a shard's name is enough there.
@@ -128,6 +132,11 @@ func (s selector) String() string {
 		return rollingWord
 	case clients:
 		return Clients
+	case instance:
+		if s.count > 0 {
+			return applicationWord + strconv.Itoa(s.count)
+		}
+		return applicationWord
 	case holder:
 		return holderWord.Name
 	}

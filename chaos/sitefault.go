@@ -61,7 +61,7 @@ func (s siteFault[H]) inject(ctx context.Context, t Target, f *fault, on [][]int
 	if f.kind.class.Disables {
 		a.inspector, _ = t.Cluster.(bench.Inspector)
 	}
-	for _, node := range nodeNamesOf(t.Cluster.Nodes(), on)[0] {
+	for _, node := range t.namesOf(f, on) {
 		if err := s.apply(a.host, node, f.amount); err != nil {
 			return nil, errors.Join(fmt.Errorf("%s %s: %w", f.kind.Name, node, err), a.Heal(context.WithoutCancel(ctx)))
 		}

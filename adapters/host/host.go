@@ -62,6 +62,8 @@ type World struct {
 
 	// Site is where real servers run. It is nil if the nodes are goroutines of this process.
 	Site Site
+	// Instances names the instances of an application, for which a sandbox has further hosts.
+	Instances []string
 	// Machines has the machine of each node, in node order, if the scenario lists machines.
 	Machines []string
 	// Sudo makes nines use sudo to become root on the nodes' machines.
@@ -160,6 +162,9 @@ type Place struct {
 	// Dial opens a connection from the node's network, for a co-located client: a partition that
 	// isolates the node also isolates the client. It is nil if the site does not support that.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// Within calls fn on a thread in the place's network, which a process that fn starts inherits. It is set only for the
+	// instances of an application.
+	Within func(fn func() error) error
 
 	_ struct{} // prevents unkeyed literals, so that fields can be added
 }
@@ -182,6 +187,9 @@ type Process struct {
 	Argv  []string
 	Env   []string          // added to a minimal environment: PATH, the locale, HOME and TMPDIR
 	Files map[string]string // contents of the files to write before it starts, by path relative to [Place.Dir]
+	// WorkDir, if set, marks the user's own application. It runs there instead of in [Place.Dir], and with the user's
+	// environment instead of a minimal one. Only a sandbox supports it.
+	WorkDir string `json:",omitempty"`
 	// Once marks a setup command: it runs to completion before the next process starts.
 	Once bool
 	// Init marks a setup command that runs only before the node's first start.

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -26,7 +27,7 @@ func Launch(cmd *exec.Cmd, dir string, p Process, out io.Writer) (Running, error
 		cmd.Env = environ.Server(dir, dir)
 	}
 	cmd.Env = append(cmd.Env, p.Env...)
-	cmd.Dir = dir
+	cmd.Dir = cmp.Or(p.WorkDir, dir)
 	cmd.Stdout, cmd.Stderr = out, out
 	cmd.WaitDelay = time.Second // the process's children may keep the output pipe open
 	if p.Connect != nil {

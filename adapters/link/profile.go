@@ -3,6 +3,7 @@ package link
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -144,4 +145,24 @@ func (p Profile) delay(i, j int) time.Duration {
 		return 0
 	}
 	return p.rtt[i%len(p.rtt)][j%len(p.rtt)] / 2
+}
+
+// WithEnds adds hosts to the nodes, such as the clients. Their links have no added delay.
+func (c Config) WithEnds(names ...string) (Config, error) {
+	delays, err := c.Profile.Delays(len(c.Nodes))
+	if err != nil {
+		return c, err
+	}
+	c.Nodes = append(slices.Clip(c.Nodes), names...)
+	rtts := make([][]time.Duration, len(c.Nodes))
+	for i := range rtts {
+		rtts[i] = make([]time.Duration, len(c.Nodes))
+	}
+	for i, row := range delays {
+		for j, oneWay := range row {
+			rtts[i][j] = 2 * oneWay
+		}
+	}
+	c.Profile, err = Table(rtts)
+	return c, err
 }

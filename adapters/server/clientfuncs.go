@@ -8,6 +8,7 @@ import (
 	"nines/adapters/existing/reconnect"
 	"nines/adapters/existing/refusal"
 	"nines/adapters/host"
+	"nines/adapters/server/route"
 	"nines/bench"
 	"nines/results/measure/shard"
 	"nines/workloads/election"
@@ -54,6 +55,11 @@ type ClientFuncs struct {
 
 	// Open is as in [Opener].
 	Open func(ctx context.Context, all []host.Place, w *host.World) (bench.Dialer, error)
+	// Database says how an application reaches the nodes.
+	Database func(all []host.Place) route.Database
+	// StartProxies starts the proxies of the route as [route.Start] does, and returns the address of the last, or "" if the
+	// route has none. They run until the server is closed.
+	StartProxies func(ctx context.Context, all []host.Place, w *host.World, beside host.Place) (address string, err error)
 	// LogPhrases returns the phrases by which the log of a node shows state transfers.
 	LogPhrases func() LogPhrases
 	// LogsTransfers reports whether those phrases show every state transfer. A server whose replicas

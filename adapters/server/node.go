@@ -30,6 +30,7 @@ type node struct {
 	current         *processGroup  // nil while the node is down
 	persistent      *processGroup  // the processes that survive a graceful stop; nil if not started
 	launches        map[int]launch // the latest start of each process, by index
+	neverGivenUp    bool           // a process with RestartOnFailure is restarted however often it fails
 	restartTimedOut bool           // the last Restart timed out waiting for a response
 }
 

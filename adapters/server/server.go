@@ -102,6 +102,7 @@ type Cluster struct {
 	cancel   context.CancelFunc
 
 	readiness readiness
+	instances *Instances // nil until an application is started
 }
 
 // Start returns a function that starts every node on the world's site and waits until all respond, which
@@ -187,7 +188,10 @@ func (c *Cluster) Caps() chaos.Caps {
 		caps &= d.Caps()
 	}
 	if len(c.nodes) == 1 {
-		caps &^= chaos.CanLink | chaos.CanLead | chaos.CanClientLink
+		caps &^= chaos.CanLead
+	}
+	if len(c.nodes)+len(c.world.Instances) == 1 {
+		caps &^= chaos.CanLink | chaos.CanClientLink
 	}
 	if c.disks == nil || !c.world.Wear {
 		caps &^= OfDisks
@@ -259,7 +263,7 @@ func track(w *host.World, c bench.Client, at host.Place, session uint64) bench.C
 // Status implements [bench.Inspector]. It returns the node's latest status, unless that is stale. A node
 // that has not responded since it was killed or paused counts as down.
 func (c *Cluster) Status(name string) bench.Status {
-	if n := c.nodes[name]; n != nil {
+	if n, err := c.node(name); err == nil {
 		return n.poller.status()
 	}
 	return bench.Status{}
@@ -277,7 +281,7 @@ func (c *Cluster) Hurts() []string {
 func (c *Cluster) Close() error {
 	c.cancel()
 	checks := runWithTimeout("stop the ready check", func() error { c.readiness.checks.Wait(); return nil })
-	errs := make([]error, len(c.world.Nodes))
+	errs := append(make([]error, len(c.world.Nodes)), c.instances.close())
 	var all sync.WaitGroup
 	for i, name := range c.world.Nodes {
 		all.Go(func() { errs[i] = c.nodes[name].close() })
@@ -305,9 +309,13 @@ func runWithTimeout(what string, do func() error) error {
 	}
 }
 
+// node returns a node, or an instance of the application.
 func (c *Cluster) node(name string) (*node, error) {
 	if n := c.nodes[name]; n != nil {
 		return n, nil
+	}
+	if in := c.instances.instance(name); in != nil {
+		return in.node, nil
 	}
 	return nil, fmt.Errorf("unknown node %q; the nodes are %v", name, c.world.Nodes)
 }

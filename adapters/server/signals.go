@@ -67,7 +67,7 @@ func (c *Cluster) Restart(ctx context.Context, name string) error {
 
 // runs reports whether a node is running.
 func (c *Cluster) runs(name string) bool {
-	n := c.nodes[name]
+	n, _ := c.node(name) // the caller has checked the name
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.current != nil

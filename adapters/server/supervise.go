@@ -10,7 +10,8 @@ import (
 )
 
 // A process with [host.Process.RestartOnFailure] is restarted after restartDelay, unless it has failed
-// maxQuickFailures times in a row within quickFailure of its start.
+// maxQuickFailures times in a row within quickFailure of its start. An application that has served once is never given up,
+// because it may exit for as long as its database is down.
 const (
 	restartDelay     = time.Second
 	quickFailure     = 10 * time.Second
@@ -32,7 +33,7 @@ func (n *node) supervise(l *processGroup, index int, p host.Process, at launch, 
 		if n.current == l {
 			n.poller.invalidate()
 		}
-		restart := p.RestartOnFailure && !expected && err != nil && failures < maxQuickFailures
+		restart := p.RestartOnFailure && !expected && err != nil && (failures < maxQuickFailures || n.neverGivenUp)
 		failed := failedProcess{at, index, err}
 		if !restart {
 			l.failed = append(l.failed, failed)

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	yaml "go.yaml.in/yaml/v4"
+
 	"nines/adapters/system"
 	"nines/bench"
 	"nines/chaos"
@@ -33,6 +35,8 @@ type Catalog struct {
 	// File, if set, returns the system that the text of a system file describes. Each line of its error
 	// starts with a position in the file.
 	File func(path string, text []byte) (SystemEntry, error)
+	// Application, if set, validates [Application.Section]. Its errors are like those of File.
+	Application func(file string, section *yaml.Node) (Requests, error)
 }
 
 // A SystemEntry describes a system.
@@ -79,6 +83,8 @@ type SystemEntry struct {
 	Runs func(settings map[string]string) bool
 	// Apart, if set, returns an error if load agents cannot reach the system with these settings.
 	Apart func(settings map[string]string) error
+	// Fronted is set if an application can connect to the system. It returns an error if the settings conflict with one.
+	Fronted func(settings map[string]string) error
 	// Check, if set, validates the system's settings for a number of nodes. It is called only if all
 	// setting names are known.
 	Check func(settings map[string]string, nodes int) error
@@ -124,6 +130,7 @@ type WorkloadEntry struct {
 	Keys  uint64  // number of keys, or 0 for the general default
 	Reads float64 // fraction of reads
 	CAS   bool    // whether the workload uses compare-and-swap
+	Plain bool    // whether it needs nothing but reads and writes, unless workload.cas is set
 
 	Distribution string // key distribution, or "" for the general default
 

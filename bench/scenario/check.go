@@ -43,6 +43,7 @@ func (d *decoder) complete(s *Scenario, fields []field) {
 		l.Rate = 0
 		s.derived = append(s.derived, "load.rate")
 	}
+	d.completeApplication(s)
 	d.completeShared(s)
 	d.limitProbes(s)
 	d.completeShape(s)
@@ -52,6 +53,7 @@ func (d *decoder) complete(s *Scenario, fields []field) {
 		d.bad["load.rate"] = true // it comes from the schedule, whose error is already reported
 	}
 	s.derived = append(s.derived, d.deriveDefaults("", fields)...)
+	d.completeApplicationWorkload(s)
 	d.completeAccounts(s)
 }
 
@@ -74,6 +76,7 @@ const modelledSync = 500 * time.Microsecond
 func (d *decoder) check(s *Scenario) {
 	d.checkSystems(s)
 	d.checkSystemFiles(s)
+	d.checkApplication(s)
 	d.checkUpgrades(s)
 	d.checkTrials(s)
 	d.checkHosts(s)

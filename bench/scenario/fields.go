@@ -47,6 +47,12 @@ func headFields(s *Scenario, cat *Catalog) []field {
 		codec:      listOf(&s.Systems, func(y *System) codec { return systemCodec(y, cat) }),
 		required:   true,
 		fixed:      true,
+	}, {
+		name: "application",
+		about: "Your HTTP service. It runs in front of each system, in the sandbox. The workload goes through it, while the probes " +
+			"go to the system. Faults can target it as `app` or `app1`.",
+		otherNames: "app service",
+		codec:      optional(&s.Application, applicationCodec),
 	}}
 }
 
@@ -148,7 +154,7 @@ func probeFields(p *Probes) []field {
 		about: "Probe requests per node per second. 0 turns probes off. A system file can lower the default, and " +
 			"the rate of a built-in scenario.",
 		codec:     frequency(&p.Rate, bounds{0, maxRate}),
-		byDefault: is(&p.Rate, 100).or("100 in total on an existing cluster"),
+		byDefault: is(&p.Rate, 100).or("100 in total on an existing cluster, or `20` with an application"),
 	}, {
 		name:      "once",
 		about:     "Write a new key with every probe, so that lost writes can be counted.",

@@ -29,7 +29,7 @@ func loadFields(s *Scenario) []field {
 		about:      "Operations per second in open loop, or a percentage of each system's knee, such as `60% of knee`.",
 		otherNames: "qps rps tps throughput",
 		codec:      unless(func() bool { return len(l.Schedule) > 0 }, rateIn(&l.Rate, &l.OfKnee)),
-		byDefault:  is(&l.Rate, 2000).or("`0` on an existing cluster"),
+		byDefault:  is(&l.Rate, 2000).or("`0` on an existing cluster, or `50` with an application"),
 	}, {
 		name:  "ramp",
 		about: "Change the rate linearly. Use at most one of `ramp`, `burst`, `diurnal` and `schedule`.",
@@ -68,7 +68,7 @@ func loadFields(s *Scenario) []field {
 		about:      "Latency SLO. An operation is good if it succeeds within this time of its scheduled send time.",
 		otherNames: "latency_slo",
 		codec:      duration(&l.Deadline, time.Microsecond),
-		byDefault:  is(&l.Deadline, 100*time.Millisecond),
+		byDefault:  is(&l.Deadline, 100*time.Millisecond).or("`1s` with an application"),
 	}, {
 		name:       "abandon",
 		about:      "Client timeout, counted from the scheduled send time.",

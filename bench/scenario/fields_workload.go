@@ -29,7 +29,7 @@ func workloadFields(w *Workload, cat *Catalog) []field {
 		about:      "Name of the workload. See `nines list workloads`.",
 		otherNames: "type kind",
 		codec:      oneOf(&w.Name, "workload", cat.workloadNames()...),
-		byDefault:  is(&w.Name, "ycsb-a").or("`messages` for a system that supports no other"),
+		byDefault:  is(&w.Name, "ycsb-a").or("`messages` for a system that supports no other, or `ycsb-d` with 10 keys and 50% reads for an application"),
 	}, {
 		name:       "keys",
 		about:      "Number of keys.",

@@ -126,6 +126,8 @@ func (d *decoder) mayVary(at, field string) bool {
 	switch {
 	case err != nil:
 		d.failf(at, "%w", err)
+	case field == "application" || field == "application.dir": // a cell could not tell where a relative directory starts
+		d.failf(at, "cannot vary between the cells of a matrix: want a field such as application.command or application.env.NAME")
 	case isFixed(steps):
 		d.failf(at, "cannot vary between the cells of a matrix: want a field such as nodes or load.rate")
 	default:

@@ -16,6 +16,7 @@ type Scenario struct {
 	Family      string // names a group of scenarios that can run together; may be empty
 	Case        string // names a cell of the matrix; may be empty
 	Systems     []System
+	Application *Application // nil if the load goes directly to the systems
 	Nodes       int
 	Host        string
 	Hosts       []string // the nodes' machines, for a host that needs them listed

@@ -170,7 +170,8 @@ func isText(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode || n.Value != 
 // valueOf parses a value as YAML, or as a plain string if that fails.
 func valueOf(text string) *yaml.Node {
 	var doc yaml.Node
-	if err := yaml.Load([]byte(text), &doc); err != nil || len(doc.Content) != 1 {
+	isTemplate := strings.HasPrefix(text, "{{")
+	if err := yaml.Load([]byte(text), &doc); err != nil || isTemplate || len(doc.Content) != 1 {
 		if strings.TrimSpace(text) == "" {
 			return nullNode()
 		}

@@ -17,6 +17,9 @@ type Config struct {
 	Facts results.Facts
 	// Start starts the cluster. Nodes may call report from any goroutine.
 	Start func(ctx context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error)
+	// StartApplication is set if Facts.Application is. It is called when the cluster is ready. The main load must then go
+	// through the application.
+	StartApplication func(ctx context.Context, c bench.Cluster) (Application, error)
 	// Began, if set, is called with the base instant before the load starts.
 	Began func(c bench.Cluster, base time.Time)
 	// Review, if set, is called before the cluster is closed, with the reason why the trial failed, or nil. It may change

@@ -29,7 +29,8 @@ type healthMonitor struct {
 	probe   bench.Class   // the class of the probes
 	bin     time.Duration // wide enough for each bucket to have operations
 
-	contenders Contenders // nil unless the workload has a holder
+	contenders  Contenders // nil unless the workload has a holder
+	application bool       // the workload goes through one
 
 	readySince time.Duration // start of the current ready period; -1 if the last poll was not ready
 	catchUp    catchUp
@@ -37,7 +38,10 @@ type healthMonitor struct {
 	mu        sync.Mutex
 	latency   healthyLatency
 	lastWrite time.Duration // when the latest acknowledged write of the workload was sent
-	ring      []healthBin   // covers more than the age of the oldest examined bucket
+	// lastServed and lastFailed are the times at which the latest successful and the latest failed operation of
+	// the workload were sent.
+	lastServed, lastFailed time.Duration
+	ring                   []healthBin // covers more than the age of the oldest examined bucket
 }
 
 // A healthBin summarizes the operations that were due in one bucket.
@@ -60,7 +64,7 @@ func newHealthMonitor(t *trial) *healthMonitor {
 		return !ok || t.ready(in)
 	}
 	v.applied, v.probe = t.applied, f.ProbeClass()
-	v.anyNode = f.Serving != nil
+	v.anyNode, v.application = f.Serving != nil, f.Application != nil
 	targets := shard.OnePerNode(t.cluster.Nodes())
 	if v.byShard = f.Shards != nil; v.byShard {
 		targets = f.Shards
@@ -94,6 +98,11 @@ func (v *healthMonitor) count(s *bench.Sample) {
 	v.latency.add(s)
 	if s.Class == bench.Main && s.Kind != bench.Read && s.Outcome == bench.OK {
 		v.lastWrite = max(v.lastWrite, s.Sent)
+	}
+	if s.Class == bench.Main && s.Outcome == bench.OK {
+		v.lastServed = max(v.lastServed, s.Sent)
+	} else if s.Class == bench.Main {
+		v.lastFailed = max(v.lastFailed, s.Sent)
 	}
 	if s.Due < 0 {
 		return
@@ -161,6 +170,7 @@ func (t *trial) applied() (all []logPosition) {
 //   - its followers have caught up, because otherwise the next fault would meet less redundancy than
 //     intended;
 //   - a contender holds the lock and has written, if the workload has contenders;
+//   - the application serves, if there is one;
 //   - every bucket has good operations, including a probe of every node, or of every shard; and
 //   - nearly all operations in these buckets were good.
 //
@@ -179,7 +189,17 @@ func (v *healthMonitor) Healthy(since time.Duration) bool {
 	case now-v.catchUp.since >= bins*v.bin:
 		v.catchUp = catchUp{goal: positions, since: now, caught: slices.EqualFunc(positions, v.catchUp.goal, logPosition.reached)}
 	}
-	return now-v.readySince >= bins*v.bin && v.catchUp.caught && v.served(now, since) && v.holderWorks(since)
+	return now-v.readySince >= bins*v.bin && v.catchUp.caught && v.served(now, since) && v.holderWorks(since) && v.applicationServes(since)
+}
+
+// applicationServes reports whether the application has served since a time, and for the length of the examined buckets
+// without a failure. The probes say nothing of it, and requests that hang in it have no samples yet. It is true without an
+// application.
+func (v *healthMonitor) applicationServes(since time.Duration) bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	writesHang := v.lastWrite != 0 && v.lastWrite <= since
+	return !v.application || !writesHang && v.lastServed > max(since, v.lastFailed)+chaos.HealthyBins*v.bin
 }
 
 // holderWorks reports whether the lock has a holder, and a guarded write that was sent after since has succeeded. The
@@ -227,7 +247,7 @@ func (v *healthMonitor) covers(answered, wanted uint64) bool {
 // serves reports whether every target with a node that is not in hit accepted a write in each of the last buckets, all
 // of them after since, and so did the holder of a lock. See [chaos.Config].
 func (v *healthMonitor) serves(since time.Duration, hit []string) bool {
-	if !v.holderWorks(since) {
+	if !v.holderWorks(since) || !v.applicationServes(since) {
 		return false
 	}
 	others := uint64(0)

@@ -64,7 +64,11 @@ func (t *trial) ownDialer() bench.Dialer {
 
 // dialLoader opens a session for the preload of a real server.
 func (t *trial) dialLoader(ctx context.Context, node string, session uint64) (bench.Client, error) {
-	c, err := t.loadTarget.Dial(ctx, node, session)
+	var to bench.Dialer = t.loadTarget
+	if t.application != nil {
+		to = t.application
+	}
+	c, err := to.Dial(ctx, node, session)
 	if err != nil {
 		return nil, err
 	}

@@ -132,7 +132,12 @@ func (t *trial) readEveryKey(ctx context.Context, converged bool) error {
 	_, r.Opaque = t.cluster.(opaqueCluster)
 	_, retriesItself := t.cluster.(serverFinder)
 	r.Retry = r.Servers && !retriesItself
-	err := r.Read(ctx)
+	var err error
+	if t.application != nil {
+		err = t.readThroughApplication(ctx, r)
+	} else {
+		err = r.Read(ctx)
+	}
 	if errs.first != nil && ctx.Err() == nil {
 		t.note(results.NoteReadBackError, errs.first.Error())
 	}

@@ -4,6 +4,7 @@
 // A trial has these phases:
 //   - The cluster starts and must elect a leader. In a sharded system, all nodes must be up.
 //   - The leader is moved to the chosen node, if there is one.
+//   - The user's application starts, if there is one.
 //   - The preload writes the initial keys.
 //   - The load and the probes run through the warm-up and the measured period, while the fault schedule
 //     is executed.
@@ -60,6 +61,7 @@ func Run(ctx context.Context, cfg Config) (Result, error) {
 		t.base = time.Now()
 	}
 	t.result.Events = t.events.since(t.base)
+	t.separateApplicationEvents()
 	if failure != nil {
 		t.result.Facts.Failure = failure.Error()
 		t.result.Facts.FailureKind = results.FailureOf(failure)
@@ -75,6 +77,7 @@ type trial struct {
 	Config
 	cluster     bench.Cluster
 	loadTarget  bench.Cluster // the cluster as load generators see it; see insider
+	application Application   // nil without one
 	started     time.Time
 	base        time.Time
 	period      *period
@@ -151,6 +154,12 @@ func (t *trial) run(ctx context.Context) (err error) {
 	firstMap := shard.MapOf(t.cluster)
 	shard.Record(&t.result.Facts, firstMap)
 	defer func() { shard.RecordLater(&t.result.Facts, shard.MapOf(t.cluster)) }()
+	if t.StartApplication != nil {
+		t.Alive()
+		if t.application, err = t.StartApplication(ctx, t.cluster); err != nil {
+			return err
+		}
+	}
 	t.steering = t.newSteering()
 	preloaded, err := t.preload(ctx)
 	if err != nil {

@@ -49,6 +49,19 @@ func Server(home, tmp string) []string {
 	return append(env, "HOME="+home, "TMPDIR="+tmp)
 }
 
+// Application returns the environment of the user's application, which runs in the directory work. It is the user's own,
+// in which runtimes find their packages, without the variables that could point to another cluster or to this machine.
+// HOME stays but is read-only, so caches go to the directory own.
+func Application(work, own, tmp string) []string {
+	env := slices.DeleteFunc(User(), func(entry string) bool {
+		isForJava := strings.Contains(strings.SplitN(entry, "=", 2)[0], "JAVA")
+		return matches(products, entry) && !isForJava || matches(transports, entry) || matches([]string{"NINES_*", "HOST", "HOSTNAME"}, entry)
+	})
+	cache := filepath.Join(own, "cache")
+	return append(env, "PWD="+work, "TMPDIR="+tmp, "XDG_CACHE_HOME="+cache, "GOCACHE="+filepath.Join(cache, "go-build"),
+		"npm_config_cache="+filepath.Join(cache, "npm"), "PYTHONUNBUFFERED=1") // a killed process would lose its buffered log
+}
+
 // Probe returns the environment in which a server is asked for its version. Whatever the server, its start
 // script or its runtime writes goes to the directory scratch.
 func Probe(scratch string) []string {

@@ -9,11 +9,11 @@ import (
 )
 
 // In a scenario, secrets are hidden only in free text: commands and marks, the description,
-// system files, and what is passed through to a server. The other fields select systems, hosts and pods, and the
+// system files, the application, and what is passed through to a server. The other fields select systems, hosts and pods, and the
 // process that plans the trials acts on them without revealing anything.
 
 // freeText matches the names, and the matrix paths, of the fields that hold free text.
-var freeText = regexp.MustCompile(`(^|\.)(description|args|env|config)($|[.\[])`)
+var freeText = regexp.MustCompile(`(^|\.)(description|application|args|env|config)($|[.\[])`)
 
 // quotation matches a command or a mark within a fault.
 var quotation = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)

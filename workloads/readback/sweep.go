@@ -96,21 +96,26 @@ func (u *unreadKeys) Record(batch []bench.Sample) error {
 func (u *unreadKeys) again(all func(n int) func(i int) bench.Source) func(n int) func(i int) bench.Source {
 	keys := u.keys
 	u.keys = nil
+	return Only(all, func(key uint64) bool { return keys[key] })
+}
+
+// Only returns the part of the final reads whose keys are wanted.
+func Only(all func(n int) func(i int) bench.Source, wanted func(key uint64) bool) func(n int) func(i int) bench.Source {
 	return func(n int) func(i int) bench.Source {
 		source := all(n)
-		return func(i int) bench.Source { return keyFilter{source(i), keys} }
+		return func(i int) bench.Source { return keyFilter{source(i), wanted} }
 	}
 }
 
 type keyFilter struct {
 	source bench.Source
-	keys   map[uint64]bool
+	wanted func(key uint64) bool
 }
 
 // Next implements [bench.Source].
 func (f keyFilter) Next(op *bench.Op) bool {
 	for f.source.Next(op) {
-		if f.keys[op.Key] {
+		if f.wanted(op.Key) {
 			return true
 		}
 	}

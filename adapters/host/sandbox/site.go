@@ -20,8 +20,9 @@ type nodes = local.Nodes
 // A Site is the nodes of a trial and the network between them. It implements [host.Shell].
 type Site struct {
 	*nodes
-	lan    *lan.LAN
-	places []host.Place
+	lan       *lan.LAN
+	places    []host.Place
+	instances []host.Place // of the application
 }
 
 // Open creates the nodes of w. Their directories are below w.Disk.Dir and are removed when the site is
@@ -31,17 +32,27 @@ func Open(w host.World) (*Site, error) {
 		return nil, errors.New("open a sandbox: this process was not started in one")
 	}
 	w.Links.Nodes, w.Links.Seed = w.Nodes, w.Seed
-	network, err := lan.New(w.Links)
+	links, err := w.Links.WithEnds(w.Instances...)
+	if err != nil {
+		return nil, fmt.Errorf("open a sandbox: %w", err)
+	}
+	network, err := lan.New(links)
 	if err != nil {
 		return nil, fmt.Errorf("open a sandbox: %w", err)
 	}
 	s := &Site{lan: network}
-	if s.nodes, err = local.Open(local.Config{Names: w.Nodes, Parent: w.Disk.Dir, Network: s.lan.Path, Wear: w.Wear}); err != nil {
+	if s.nodes, err = local.Open(local.Config{Names: links.Nodes, Parent: w.Disk.Dir, Network: s.lan.Path, Wear: w.Wear}); err != nil {
 		return nil, errors.Join(fmt.Errorf("open a sandbox: %w", err), s.lan.Close())
 	}
-	for _, name := range w.Nodes {
+	for i, name := range links.Nodes {
 		at := s.lan.Address(name).String()
-		s.places = append(s.places, host.Place{Name: name, Client: at, Peer: at, Dir: s.Dir(name), Dial: s.lan.Dialer(name)})
+		p := host.Place{Name: name, Client: at, Peer: at, Dir: s.Dir(name), Dial: s.lan.Dialer(name)}
+		if i < len(w.Nodes) {
+			s.places = append(s.places, p)
+		} else {
+			p.Within = s.lan.Within(name)
+			s.instances = append(s.instances, p)
+		}
 	}
 	return s, nil
 }
@@ -52,9 +63,25 @@ func Disks() error { return local.CheckFUSE() }
 // Places implements [host.Site].
 func (s *Site) Places() []host.Place { return s.places }
 
-// HurtLink implements [chaos.Linker].
+// Instances returns the places of [host.World.Instances].
+func (s *Site) Instances() []host.Place { return s.instances }
+
+// HurtLink implements [chaos.Linker]. The clients include the instances of the application.
 func (s *Site) HurtLink(from, to string, f chaos.LinkFault) (func() chaos.LinkHarm, error) {
-	return s.lan.HurtLink(from, to, f)
+	heal, err := s.lan.HurtLink(from, to, f)
+	ends := []string{from, to}
+	clients := slices.Index(ends, chaos.Clients)
+	for i := 0; clients >= 0 && i < len(s.instances) && err == nil; i++ {
+		ends[clients] = s.instances[i].Name
+		healOthers := heal
+		if heal, err = s.lan.HurtLink(ends[0], ends[1], f); err != nil {
+			healOthers()
+			break
+		}
+		healThis := heal
+		heal = func() chaos.LinkHarm { return healOthers().Plus(healThis()) }
+	}
+	return heal, err
 }
 
 // Silence drops all traffic between a node and its peers and clients until heal is called.

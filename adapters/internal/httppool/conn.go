@@ -40,8 +40,11 @@ func dial(ctx context.Context, u *url.URL, cfg Config) (*conn, error) {
 		TLSHandshakeTimeout: 2 * reconnect.HandshakeTimeout,
 		DisableCompression:  cfg.NoCompression,
 	}
+	if cfg.Dial == nil {
+		cfg.Dial = (&net.Dialer{Timeout: reconnect.HandshakeTimeout}).DialContext
+	}
 	t.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
-		tcp, err := (&net.Dialer{Timeout: reconnect.HandshakeTimeout}).DialContext(ctx, network, address)
+		tcp, err := cfg.Dial(ctx, network, address)
 		if err != nil {
 			return nil, err
 		}

@@ -6,9 +6,11 @@
 package httppool
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"sync"
 
@@ -20,6 +22,8 @@ type Config struct {
 	TLS               *tls.Config // nil for the defaults
 	MaxConns, MaxIdle int         // per host; 0 means no limit
 	NoCompression     bool
+	// Dial, if set, opens the connections.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // ErrUnprocessed marks the failure of a request that the server certainly has not processed.

@@ -82,3 +82,8 @@ func (s *Server) memberName(member uint64) string {
 	defer s.mu.Unlock()
 	return s.names[member]
 }
+
+// Database is as in [nines/adapters/server.ClientFuncs].
+func (*Server) Database(all []host.Place) route.Database {
+	return route.Database{Scheme: route.Etcd, Hosts: route.HostsOf(all), Port: ClientPort}
+}

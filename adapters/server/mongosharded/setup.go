@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/adapters/host"
+	"nines/adapters/server/route"
 	"nines/adapters/server/wire/database"
 	"nines/adapters/server/wire/mongoclient"
 	"nines/bench"
@@ -97,4 +98,9 @@ func repeat(ctx context.Context, what string, try func() error) error {
 		return fmt.Errorf("%s: %w", what, err)
 	}
 	return nil
+}
+
+// Database is as in [nines/adapters/server.ClientFuncs].
+func (*Server) Database(all []host.Place) route.Database {
+	return route.Database{Scheme: route.MongoDB, Hosts: route.HostsOf(all[routerIndex:]), Port: routerPort, Name: "nines"}
 }

@@ -192,3 +192,8 @@ func (s *Server) Close() error {
 	s.monitor.CloseIdleConnections()
 	return nil
 }
+
+// Database is as in [nines/adapters/server.ClientFuncs].
+func (*Server) Database(all []host.Place) route.Database {
+	return route.Database{Scheme: route.NATS, Hosts: route.HostsOf(all), Port: Port}
+}

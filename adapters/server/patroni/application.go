@@ -27,10 +27,10 @@ func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (ben
 	if err := s.waitUntilFormed(ctx, all); err != nil {
 		return nil, err
 	}
-	if s.Route == route.Nodes {
+	if s.Route == route.Nodes || w.Instances != nil {
 		return nil, nil
 	}
-	to, err := s.startRoute(ctx, all, w)
+	to, err := s.routeURL(ctx, all, w)
 	if err != nil {
 		return nil, err
 	}
@@ -47,8 +47,8 @@ func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (ben
 	return a, nil
 }
 
-// startRoute starts the route's proxies and returns the URL that the application connects to.
-func (s *Server) startRoute(ctx context.Context, all []host.Place, w *host.World) (*url.URL, error) {
+// routeURL starts the route's proxies and returns the URL that the application connects to.
+func (s *Server) routeURL(ctx context.Context, all []host.Place, w *host.World) (*url.URL, error) {
 	if s.Route == route.Hosts {
 		var hosts []string
 		for _, p := range all {
@@ -58,25 +58,36 @@ func (s *Server) startRoute(ctx context.Context, all []host.Place, w *host.World
 		u.RawQuery += "&target_session_attrs=read-write"
 		return u, nil
 	}
-	at, err := route.Free()
+	proxy, err := s.StartProxies(ctx, all, w, host.Place{})
+	return connURL(s.Config.Dial, proxy), err
+}
+
+// Database is as in [server.ClientFuncs].
+func (s *Server) Database(all []host.Place) route.Database {
+	query := connURL(s.Config.Dial).RawQuery
+	return route.Database{Scheme: route.PostgreSQL, Hosts: route.HostsOf(all), Port: pgpool.DefaultPort, User: User, Name: "postgres", Query: query}
+}
+
+// StartProxies is as in [server.ClientFuncs].
+func (s *Server) StartProxies(ctx context.Context, all []host.Place, w *host.World, beside host.Place) (last string, err error) {
+	at, err := route.Free(beside)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	var last string
 	for _, p := range s.Proxies(all, at) {
 		last = p.At
-		r, err := route.Start(ctx, p.Process, filepath.Dir(all[0].Dir), p.At, w.Log("clients"))
+		r, err := route.Start(ctx, p.Process, beside, filepath.Dir(all[0].Dir), p.At, w.Log("clients"))
 		if err != nil {
-			return nil, err
+			return "", err
 		}
 		s.mu.Lock()
 		s.proxies = append(s.proxies, r)
 		s.mu.Unlock()
 		if err := waitForPrimary(ctx, connURL(nodeTimeout, p.At), 2*len(all)); err != nil {
-			return nil, fmt.Errorf("%s: %w", filepath.Base(p.Argv[0]), err)
+			return "", fmt.Errorf("%s: %w", filepath.Base(p.Argv[0]), err)
 		}
 	}
-	return connURL(s.Config.Dial, last), nil
+	return last, nil
 }
 
 // waitForPrimary waits until enough consecutive connections reach the primary. Until its first health

@@ -13,6 +13,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/kv"
+	"nines/adapters/server/route"
 	"nines/bench"
 )
 
@@ -210,4 +211,9 @@ func parseGID(name string) (txn uint64, locks int) {
 	txn, _ = strconv.ParseUint(id[strings.LastIndexByte(id, '-')+1:], 10, 64)
 	locks, _ = strconv.Atoi(held)
 	return txn, locks
+}
+
+// Database is as in [nines/adapters/server.ClientFuncs]. The servers share no data, so an application gets the first.
+func (*Server) Database(all []host.Place) route.Database {
+	return route.Database{Scheme: route.PostgreSQL, Hosts: route.HostsOf(all[:1]), Port: serverPort, User: User, Name: "postgres", Query: "sslmode=disable"}
 }

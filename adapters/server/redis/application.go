@@ -23,6 +23,9 @@ import (
 // one client, which knows all Sentinels or the proxy and uses the library's default timeouts and
 // retries, except that it never resends a write whose outcome is unknown.
 func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (bench.Dialer, error) {
+	if w.Instances != nil {
+		return nil, nil
+	}
 	a := &application{server: s, world: w}
 	for _, p := range all {
 		a.servers = append(a.servers, p.ClientAt(Port))
@@ -35,7 +38,7 @@ func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (ben
 		}
 		a.client = goredis.NewFailoverClient(o)
 	case route.HAProxy:
-		at, err := s.proxy(ctx, all, w)
+		at, err := s.StartProxies(ctx, all, w, host.Place{})
 		if err != nil {
 			return nil, err
 		}
@@ -52,23 +55,35 @@ func (s *Server) Open(ctx context.Context, all []host.Place, w *host.World) (ben
 	return a, nil
 }
 
-// proxy starts HAProxy and waits until it forwards only to the master. Until its first health checks,
-// HAProxy considers all servers healthy.
-func (s *Server) proxy(ctx context.Context, all []host.Place, w *host.World) (at string, err error) {
+// Database is as in [nines/adapters/server.ClientFuncs].
+func (s *Server) Database(all []host.Place) route.Database {
+	db := route.Database{Scheme: route.Redis, Hosts: route.HostsOf(all), Port: Port, Password: s.Password, MasterName: Master}
+	for _, p := range all {
+		db.Sentinels = append(db.Sentinels, p.ClientAt(SentinelPort))
+	}
+	return db
+}
+
+// StartProxies is as in [nines/adapters/server.ClientFuncs]. It waits until HAProxy forwards only to the master. Until its
+// first health checks, HAProxy considers all servers healthy.
+func (s *Server) StartProxies(ctx context.Context, all []host.Place, w *host.World, beside host.Place) (at string, err error) {
+	if s.Route != route.HAProxy {
+		return "", nil
+	}
 	program, err := route.Find("haproxy")
 	if err != nil {
 		return "", err
 	}
-	free, err := route.Free()
+	free, err := route.Free(beside)
 	if err != nil {
 		return "", err
 	}
-	p, err := route.Start(ctx, s.Proxy(program, all, free[0]), filepath.Dir(all[0].Dir), free[0], w.Log("clients"))
+	p, err := route.Start(ctx, s.Proxy(program, all, free[0]), beside, filepath.Dir(all[0].Dir), free[0], w.Log("clients"))
 	if err != nil {
 		return "", err
 	}
 	s.mu.Lock()
-	s.proxyProcess = p
+	s.proxies = append(s.proxies, p)
 	s.mu.Unlock()
 	for n := 0; n < 2*len(all); n++ {
 		c := newClient(s.options(free[0], 1)) // a new connection for each check

@@ -28,11 +28,11 @@ type Server struct {
 	positions positions
 	limiter   reconnect.Limiter
 
-	mu           sync.Mutex
-	all          []host.Place
-	front        *goredis.Client // the application's client, or nil
-	proxyProcess *route.Program  // the application's proxy, or nil
-	nodes        map[string]*node
+	mu      sync.Mutex
+	all     []host.Place
+	front   *goredis.Client // the application's client, or nil
+	proxies []*route.Program
+	nodes   map[string]*node
 }
 
 // silenceLibrary keeps go-redis from logging to standard error. Its logger is a global variable.
@@ -146,8 +146,8 @@ func (s *Server) Close() error {
 	if s.front != nil {
 		errs = append(errs, s.front.Close())
 	}
-	if s.proxyProcess != nil {
-		errs = append(errs, s.proxyProcess.Close())
+	for _, p := range s.proxies {
+		errs = append(errs, p.Close())
 	}
 	for _, n := range s.nodes {
 		errs = append(errs, n.server.Close(), n.sentinel.Close())

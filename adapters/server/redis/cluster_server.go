@@ -8,6 +8,7 @@ import (
 
 	"nines/adapters/host"
 	"nines/adapters/server"
+	"nines/adapters/server/route"
 	"nines/bench"
 	"nines/results/measure/shard"
 )
@@ -99,4 +100,9 @@ func (s *clusterServer) Close() error {
 	err := s.client.close()
 	s.calls.Wait()
 	return err
+}
+
+// Database is as in [nines/adapters/server.ClientFuncs].
+func (s *clusterServer) Database(all []host.Place) route.Database {
+	return route.Database{Scheme: route.Redis, Hosts: route.HostsOf(all), Port: Port, Password: s.Password}
 }

@@ -2,6 +2,7 @@ package route
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,7 +19,7 @@ import (
 	"nines/internal/environ"
 )
 
-// A Program is a running proxy. It runs in the same network namespace as this process and its clients.
+// A Program is a running proxy. It runs in the network namespace of its clients.
 type Program struct {
 	cmd    *exec.Cmd
 	ended  chan struct{}
@@ -27,8 +28,13 @@ type Program struct {
 	last   string // the proxy's last line of output; valid once ended is closed
 }
 
-// Start starts a proxy in dir and waits until it accepts connections at address. Its output is logged.
-func Start(ctx context.Context, p host.Process, dir, address string, to *slog.Logger) (*Program, error) {
+// Start starts a proxy in dir and waits until it accepts connections at address. Its output is logged. beside is the
+// instance of an application that it serves, or zero for the clients in this process.
+func Start(ctx context.Context, p host.Process, beside host.Place, dir, address string, to *slog.Logger) (*Program, error) {
+	dir = cmp.Or(beside.Dir, dir)
+	if beside.Within == nil {
+		beside.Within = func(start func() error) error { return start() }
+	}
 	for name, text := range p.Files {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			return nil, fmt.Errorf("start %s: %w", p.Argv[0], err)
@@ -39,7 +45,7 @@ func Start(ctx context.Context, p host.Process, dir, address string, to *slog.Lo
 	r.cmd.Dir, r.cmd.Env = dir, append(environ.Server(dir, dir), p.Env...)
 	r.cmd.Stdout, r.cmd.Stderr = write, write
 	r.cmd.WaitDelay = time.Second
-	if err := r.cmd.Start(); err != nil {
+	if err := beside.Within(r.cmd.Start); err != nil {
 		return nil, fmt.Errorf("start %s: %w", p.Argv[0], err)
 	}
 	r.reader.Go(func() {

@@ -1,9 +1,13 @@
 package route
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"os/exec"
+	"strconv"
+
+	"nines/adapters/host"
 )
 
 // Find returns the path of a proxy binary. Its Debian package is assumed to have the same name.
@@ -16,15 +20,15 @@ func Find(program string) (path string, err error) {
 	return "", fmt.Errorf("this machine lacks %[1]s (Debian: apt-get install %[1]s)", program)
 }
 
-// Free returns two unused loopback addresses.
-func Free() (list [2]string, err error) {
+// Free returns two unused addresses for proxies. beside is as in [Start].
+func Free(beside host.Place) (list [2]string, err error) {
 	for i := range list {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			return list, fmt.Errorf("find a port for a proxy: %w", err)
 		}
 		defer l.Close()
-		list[i] = l.Addr().String()
+		list[i] = net.JoinHostPort(cmp.Or(beside.Client, "127.0.0.1"), strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
 	}
 	return list, nil
 }

@@ -37,7 +37,7 @@ func TestStart(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	log := slog.New(slog.DiscardHandler)
-	p, err := route.Start(ctx, host.Process{Argv: []string{"sleep", "100"}}, t.TempDir(), at, log)
+	p, err := route.Start(ctx, host.Process{Argv: []string{"sleep", "100"}}, host.Place{}, t.TempDir(), at, log)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func TestStart(t *testing.T) {
 	}
 	l.Close()
 	says := host.Process{Argv: []string{"sh", "-c", "cat file >&2; exit 3"}, Files: map[string]string{"file": "bad\nthe port is taken\n"}}
-	if _, err = route.Start(ctx, says, t.TempDir(), at, log); err == nil || !strings.Contains(err.Error(), "the port is taken") {
+	if _, err = route.Start(ctx, says, host.Place{}, t.TempDir(), at, log); err == nil || !strings.Contains(err.Error(), "the port is taken") {
 		t.Errorf("%v", err)
 	}
 	golden.Open(t).Error(t, "exit 3", err)

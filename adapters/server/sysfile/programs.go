@@ -158,18 +158,23 @@ func (l locator) find(name string, env []string) (string, error) {
 		}
 		return name, nil
 	}
+	dirs := slices.Concat([]string{filepath.Dir(l.binary)}, searchPath(env), []string{"/usr/local/sbin", "/usr/sbin"})
+	file, err := l.file.Namesake.Find(command.InDirectories(name, dirs))
+	if err != nil {
+		return "", l.file.withInstallHint(command.NotOnPath(name, err))
+	}
+	return file, nil
+}
+
+// searchPath returns the directories on the PATH of a command with these additions to its environment.
+func searchPath(env []string) []string {
 	search := os.Getenv("PATH")
 	for _, entry := range env {
 		if own, ok := strings.CutPrefix(entry, "PATH="); ok {
 			search = own
 		}
 	}
-	dirs := slices.Concat([]string{filepath.Dir(l.binary)}, filepath.SplitList(search), []string{"/usr/local/sbin", "/usr/sbin"})
-	file, err := l.file.Namesake.Find(command.InDirectories(name, dirs))
-	if err != nil {
-		return "", l.file.withInstallHint(command.NotOnPath(name, err))
-	}
-	return file, nil
+	return filepath.SplitList(search)
 }
 
 func (f *File) withInstallHint(err error) error {

@@ -31,6 +31,13 @@ type Config struct {
 	// Rejected lists the HTTP responses which guarantee that a request had no effect.
 	Rejected []Response
 
+	// Application marks the requests of a scenario's application. Each may be missing, and need not carry a key or a value.
+	Application bool
+	// Health, if set, is the request with which the http protocol pings.
+	Health *Request
+	// Dial, if set, opens the connections of the http protocol.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+
 	// Driver is the command line of the user's driver, which runs in Dir.
 	Driver []string
 	// Dir is the directory of the system file, or "" for a built-in system.

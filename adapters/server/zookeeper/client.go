@@ -179,3 +179,8 @@ func (*Server) AddMember(_ context.Context, _ host.Place, _ []host.Place, usual 
 
 // PromoteMember does nothing. The new node votes from its start.
 func (*Server) PromoteMember(context.Context, host.Place, []host.Place) error { return nil }
+
+// Database is as in [nines/adapters/server.ClientFuncs].
+func (*Server) Database(all []host.Place) route.Database {
+	return route.Database{Scheme: "zookeeper", Hosts: route.HostsOf(all), Port: Port}
+}

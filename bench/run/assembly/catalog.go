@@ -25,7 +25,7 @@ func CatalogOfAnyMachine() scenario.Catalog { return catalogWith(builtinHosts())
 
 func catalogWith(hosts []Host) scenario.Catalog {
 	cat := setup.CommonCatalog()
-	cat.File = fileEntry
+	cat.File, cat.Application = fileEntry, applicationRequests
 	for _, h := range hosts {
 		cat.Hosts = append(cat.Hosts, scenario.HostEntry{
 			Name: h.Name, Caps: h.Caps, Refuses: h.Refuses, Lacks: h.Lacks,
@@ -75,6 +75,9 @@ func systemEntry(s registry.System) scenario.SystemEntry {
 	e.Broker, e.Primitives = s.IsBroker(), s.Primitives()
 	e.OnlyMessages = e.Broker && OnlyMessages(&s, s.Effective(nil))
 	e.Apart = func(settings map[string]string) error { return checkAgentsCanDrive(&s, settings) }
+	if s.Program != nil && !isMaelstrom(&s) {
+		e.Fronted = checkFronted
+	}
 	if s.FileText() != nil {
 		e.Workload = func(settings map[string]string, w scenario.Workload) error {
 			return CheckOperations(&s, settings, setup.WorkloadOf(w.Name), w.CAS)

@@ -6,6 +6,7 @@ import (
 	"nines/adapters/server/route"
 	"nines/bench"
 	"nines/bench/run/setup"
+	"nines/results"
 )
 
 // OutlineOf is like [setup.Trial.Outline], and also describes the system and the workload. It leaves them out if they
@@ -25,7 +26,7 @@ func OutlineOf(p Trial) setup.Outline {
 	f.Guarantees = x.guarantees()
 	f.Nodes = x.Nodes
 	f.Shards = x.Shards()
-	f.Route = x.route()
+	f.Route, f.Application = x.route(), x.applicationFacts()
 	f.Object = workload.Object
 	f.Txns = workload.Txns()
 	if p.Scenario.Load.None() { // the probes are the workload
@@ -41,8 +42,11 @@ func OutlineOf(p Trial) setup.Outline {
 
 // route returns how the workload's clients reach the service, or "" if they address the nodes.
 func (x *Spec) route() string {
-	if r := x.Settings["route"]; r != string(route.Nodes) {
+	if r := x.Settings["route"]; r != "" && r != string(route.Nodes) {
 		return r
+	}
+	if x.Scenario.Application != nil {
+		return results.ApplicationRoute
 	}
 	return ""
 }

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"nines/adapters/existing/footprint"
@@ -142,6 +143,9 @@ func (x *Spec) Config(dir string) (trial.Config, *setup.Logs, error) {
 	cfg := x.Assemble(world, logs, &meter, start)
 	cfg.Facts, cfg.Consumers = x.Facts(), consumers
 	x.addContenders(&cfg)
+	if x.Scenario.Application != nil {
+		cfg.StartApplication = x.startApplication
+	}
 	cfg.Load.Crew = x.agentStarter(&there)
 	return cfg, logs, nil
 }
@@ -167,7 +171,7 @@ func (x *Spec) start(w host.World, meter *usage.Meter) (bench.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	if used := usageOf(site, x.Nodes); used != nil {
+	if used := usageOf(site, slices.Concat(x.Nodes, w.Instances)); used != nil {
 		meter.Include(used, x.Host().Boxed)
 	}
 	w.Site, w.Keys = site, "nines/"+x.Name+"/"
@@ -182,7 +186,7 @@ func (x *Spec) Facts() results.Facts {
 	f := x.Spec.Facts()
 	f.Host, f.Guarantees = x.Host().Name, x.guarantees()
 	f.NonDefault = append(f.NonDefault, x.overridden()...)
-	f.Route = x.route()
+	f.Route, f.Application = x.route(), x.applicationFacts()
 	if f.Transport == "" && isMaelstrom(&x.Adapter) {
 		f.Transport = results.MessageTransport
 	}
@@ -205,6 +209,9 @@ func (x *Spec) World(dir string) (host.World, error) {
 		return w, err
 	}
 	w.Overrides = x.Custom.Overrides
+	if a := x.Scenario.Application; a != nil {
+		w.Instances = chaos.InstanceNames(a.Instances)
+	}
 	if x.NeedsAny(server.OfDisks) {
 		w.Plain = x.Host().Lacks
 		w.Wear = w.Plain == nil

@@ -38,6 +38,7 @@ func CommonCatalog() scenario.Catalog {
 			Name: w.Name, Keys: w.Keys, Reads: w.Reads, CAS: w.CAS, Distribution: string(w.Distribution), Txns: w.Txns(),
 			Accounts: w.Accounts, Initial: w.Initial, Span: w.Span, Micros: w.Micros, MaxWrites: w.MaxWrites,
 			ScanLength: w.ScanLength, Lease: w.Lease, Messages: w.Object == bench.Messages, Primitive: w.Primitive,
+			Plain: slices.Equal(w.Kinds(0), []bench.Kind{bench.Read, bench.Write}),
 			Check: func(w scenario.Workload) error { return workloads.Check(w.Name, workloadConfig(&w)) },
 		})
 	}

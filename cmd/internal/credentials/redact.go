@@ -108,6 +108,13 @@ func MaskRecord(secrets *redact.Secrets, facts *results.Facts, faults []bench.In
 			maskOperation(secrets, &f.Operations[k])
 		}
 	}
+	maskEvents(secrets, events)
+	if facts.Application != nil {
+		maskEvents(secrets, facts.Application.Events)
+	}
+}
+
+func maskEvents(secrets *redact.Secrets, events []bench.Event) {
 	for i := range events {
 		events[i].Detail = secrets.Message(events[i].Detail)
 	}

@@ -12,6 +12,7 @@ import (
 	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/cmd/internal/console"
+	"nines/cmd/internal/exit"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/trialproc"
 )
@@ -62,6 +63,9 @@ func (h *LockedRun) runChild(ctx context.Context, j *job) error {
 	c := trialproc.Child{OnMessage: show.Update, Watch: show.Display.Watched(), Shared: j.shared, Lock: h.lock, KeepPartial: show.Position.Only && !p.Virtual()}
 	if err := pointAtCluster(ctx, &c, h.Target, p, show.Display); err != nil {
 		return err
+	}
+	if err := assembly.FindApplication(p); err != nil {
+		return exit.BadInput(err)
 	}
 	if j.prepared != nil {
 		c.PrepareLike(j.prepared)

@@ -18,12 +18,14 @@ import (
 
 	"nines/adapters/existing/footprint"
 	"nines/adapters/existing/refusal"
+	"nines/adapters/server"
 	"nines/analysis/stored"
 	"nines/bench"
 	"nines/bench/run/assembly"
 	"nines/bench/run/setup"
 	"nines/bench/run/virtualtime"
 	"nines/bench/trial"
+	"nines/cmd/internal/console"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
@@ -102,6 +104,8 @@ func (c *Request) Run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 func stopIfUnwritable(tell *progressReporter, err error) error {
 	if refused := new(refusal.Error); errors.As(err, &refused) {
 		tell.stopRun(refused)
+	} else if broken, ok := errors.AsType[*server.ApplicationError](err); ok {
+		tell.send(func(m *console.TrialStatus) { m.Stop = broken.Error() })
 	} else if exit.IsUnwritable(err) || footprint.Stopped(err) {
 		tell.stopRun(err)
 	}
@@ -158,6 +162,15 @@ func runCluster(ctx context.Context, x *assembly.Spec, cfg trial.Config, files *
 	cfg.Continued = !x.Scenario.IsRegression() // a finding may need all of its episodes on one cluster
 	cfg.Start = stopOnDiskFull(cfg.Start, files.Dir(), cancel)
 	cfg.Start = announceReservation(guardWrites(ctx, x, cfg.Start, cancel), tell.print)
+	if start := cfg.StartApplication; start != nil && x.Repeat == 1 && x.Part == 1 { // later, a failed start is only a failed trial
+		cfg.StartApplication = func(ctx context.Context, c bench.Cluster) (trial.Application, error) {
+			app, err := start(ctx, c)
+			if broken, ok := errors.AsType[*server.ApplicationError](err); ok {
+				cancel(&server.ApplicationError{Err: errors.New(x.Secrets.Message(broken.Err.Error()))})
+			}
+			return app, err
+		}
+	}
 	cfg.Recorder = bench.Tee(cfg.Recorder, &tell.live)
 	cfg.Progress, cfg.Episode = tell.phase, tell.episode
 	reportOutages(ctx, x, &cfg, func(line string) { tell.print(x.Secrets.Message(line)) })

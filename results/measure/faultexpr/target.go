@@ -49,6 +49,9 @@ func (t Target) IsRole() bool {
 // IsClients reports whether the target is the clients' end of the network, which is no node.
 func (t Target) IsClients() bool { return t == "clients" }
 
+// IsApplication reports whether the target is the application or one of its instances, which are no nodes.
+func (t Target) IsApplication() bool { return strings.TrimRight(string(t), "0123456789") == "app" }
+
 // Size returns the number of the target's nodes, unless that depends on the cluster.
 func (t Target) Size() (nodes int, fixed bool) {
 	switch role := t.Role(); role {
@@ -61,5 +64,5 @@ func (t Target) Size() (nodes int, fixed bool) {
 	if t.ListsNodes() {
 		return len(t.Members()), true
 	}
-	return 0, t.IsClients()
+	return 0, t.IsClients() || t.IsApplication()
 }

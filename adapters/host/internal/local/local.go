@@ -169,6 +169,9 @@ func (n *Nodes) Start(node string, p host.Process, out io.Writer) (host.Running,
 	if err := host.WriteFiles(n.Dir(node), p.Files, n.user); err != nil {
 		return nil, err
 	}
+	if p.WorkDir != "" {
+		cmd.Env = environ.Application(p.WorkDir, n.Dir(node), n.nodes[node].Tmp())
+	}
 	p.Files = nil
 	return host.Launch(cmd, n.Dir(node), p, out)
 }

@@ -7,10 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"nines/adapters/link"
 	"nines/chaos"
@@ -39,7 +37,7 @@ type Relay struct {
 // may also start or end at [chaos.Clients], whose index follows those of the nodes and whose links have
 // no added delay. The caller must close the relay.
 func New(cfg link.Config, paths []Path) (*Relay, error) {
-	cfg, err := withClients(cfg)
+	cfg, err := cfg.WithEnds(chaos.Clients)
 	if err != nil {
 		return nil, err
 	}
@@ -55,26 +53,6 @@ func New(cfg link.Config, paths []Path) (*Relay, error) {
 		return nil, errors.Join(err, r.Close())
 	}
 	return r, nil
-}
-
-// withClients adds the clients to the nodes of cfg.
-func withClients(cfg link.Config) (link.Config, error) {
-	delays, err := cfg.Profile.Delays(len(cfg.Nodes))
-	if err != nil {
-		return cfg, err
-	}
-	cfg.Nodes = append(slices.Clip(cfg.Nodes), chaos.Clients)
-	rtts := make([][]time.Duration, len(cfg.Nodes))
-	for i := range rtts {
-		rtts[i] = make([]time.Duration, len(cfg.Nodes))
-	}
-	for i, row := range delays {
-		for j, oneWay := range row {
-			rtts[i][j] = 2 * oneWay
-		}
-	}
-	cfg.Profile, err = link.Table(rtts)
-	return cfg, err
 }
 
 func (r *Relay) connect(cfg link.Config, paths []Path) (err error) {

@@ -32,6 +32,8 @@ import (
 type Client struct {
 	config                   wire.Config
 	read, write, cas, delete *request // cas and delete may be nil
+	health                   *request // nil for HEAD /
+	keyed                    bool     // a read returns the value that a write gave its key
 	rejected                 []*selector
 	tls                      *tls.Config // nil for plain HTTP
 	authorization            string
@@ -127,8 +129,11 @@ func (c *Client) SetVars(vars map[string]string) { c.vars.Store(&vars) }
 
 // Supports implements [wire.Client].
 func (c *Client) Supports(kind bench.Kind) bool {
-	return kind == bench.Read || kind == bench.Write || kind == bench.CAS && c.cas != nil
+	return kind == bench.Read && c.read != nil || kind == bench.Write && c.write != nil || kind == bench.CAS && c.cas != nil
 }
+
+// Keyed reports whether the write carries a key and a value, and the read a key. Only those of an application may not.
+func (c *Client) Keyed() bool { return c.keyed }
 
 // Setup implements [wire.Client]. It creates nothing.
 func (c *Client) Setup(_ context.Context, nodes []host.Place) error {
@@ -141,9 +146,13 @@ func (c *Client) Dial(_ context.Context, at host.Place, keys string, _ uint64) (
 	return &session{client: c, route: c.route(at), prefix: c.KeyPrefix(keys)}, nil
 }
 
-// Ping implements [wire.Client]. Any response to HEAD / counts, whatever its status.
+// Ping implements [wire.Client]. Without a request for that, any response to HEAD / counts, whatever its status.
 func (c *Client) Ping(ctx context.Context, at host.Place) error {
 	to := c.route(at)
+	if c.health != nil {
+		_, err := (&session{client: c, route: to}).exchange(ctx, c.health, &bench.Op{Kind: bench.Read})
+		return err
+	}
 	_, err := c.roundTrip(ctx, to.pool, c.url(to.address, "/"), &message{method: http.MethodHead})
 	return err
 }

@@ -33,7 +33,7 @@ type message struct {
 // compileRequests compiles and validates the requests of the configuration.
 func (c *Client) compileRequests() (err error) {
 	cfg := &c.config
-	if cfg.Read == nil || cfg.Write == nil {
+	if (cfg.Read == nil || cfg.Write == nil) && !cfg.Application {
 		return errors.New(`the http protocol needs read and write, such as read: {get: "/kv/{{.Key}}", absent: 404}`)
 	}
 	for _, r := range []struct {
@@ -46,9 +46,13 @@ func (c *Client) compileRequests() (err error) {
 		{"write", cfg.Write, &c.write, []string{"Key", "Value"}},
 		{"cas", cfg.CAS, &c.cas, []string{"Key", "Value", "Expected"}},
 		{"delete", cfg.Delete, &c.delete, []string{"Key|Prefix"}},
+		{"health", cfg.Health, &c.health, nil},
 	} {
 		if r.source == nil {
 			continue
+		}
+		if cfg.Application {
+			r.needs = nil
 		}
 		if *r.into, err = compile(r.source); err == nil {
 			err = (*r.into).validate(cfg, r.needs)
@@ -56,6 +60,10 @@ func (c *Client) compileRequests() (err error) {
 		if err != nil {
 			return fmt.Errorf("%s: %w", r.name, err)
 		}
+	}
+	c.keyed = c.read != nil && c.write != nil && c.read.uses(cfg, "Key") && c.write.uses(cfg, "Key") && c.write.uses(cfg, "Value")
+	if c.keyed && cfg.Application && c.read.absent == nil {
+		c.read.absent = &selector{status: http.StatusNotFound}
 	}
 	if c.cas != nil && c.cas.conflict == nil {
 		return errors.New("cas: want conflict, the response to a failed comparison, such as conflict: 412")

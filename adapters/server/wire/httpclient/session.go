@@ -55,8 +55,8 @@ func (s *session) read(ctx context.Context, key uint64) (uint64, error) {
 	switch {
 	case errors.Is(err, errAbsent):
 		return bench.IdleValue, nil
-	case err != nil:
-		return 0, err
+	case err != nil || !s.client.keyed:
+		return bench.IdleValue, err
 	}
 	return q.value(r)
 }

@@ -134,6 +134,9 @@ func (l *LAN) Dialer(node string) func(ctx context.Context, network, address str
 	return l.port(node).ns.Dial
 }
 
+// Within returns a function that calls another in a node's namespace.
+func (l *LAN) Within(node string) func(func() error) error { return l.port(node).ns.Within }
+
 func (l *LAN) port(name string) *port {
 	for _, p := range l.ports {
 		if p.name == name {

@@ -1,0 +1,109 @@
+package assembly
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	yaml "go.yaml.in/yaml/v4"
+
+	"nines/adapters/server"
+	"nines/adapters/server/sysfile"
+	"nines/bench"
+	"nines/bench/run/setup"
+	"nines/bench/scenario"
+	"nines/bench/trial"
+	"nines/chaos"
+	"nines/internal/environ"
+	"nines/results"
+)
+
+// applicationRequests implements [scenario.Catalog].Application.
+func applicationRequests(file string, section *yaml.Node) (scenario.Requests, error) {
+	a, err := sysfile.ParseApplication(file, section, "")
+	if err != nil {
+		return scenario.Requests{}, err
+	}
+	return scenario.Requests{Read: a.Reads, Write: a.Writes, Keyed: a.Keyed}, nil
+}
+
+// checkFronted implements [scenario.SystemEntry].Fronted for a real server.
+func checkFronted(settings map[string]string) error {
+	for _, name := range []string{"pool", "pool_timeout"} {
+		if settings[name] != "" {
+			return fmt.Errorf("%s configures the built-in client, which the application replaces: remove it, and configure the application's own pool", name)
+		}
+	}
+	return nil
+}
+
+func parseApplication(a *scenario.Application) (*sysfile.Application, error) {
+	return sysfile.ParseApplication("application", a.Section(), a.Dir)
+}
+
+// FindApplication returns an error if this machine lacks the directory or a binary of a trial's application.
+func FindApplication(p Trial) error {
+	if p.Scenario.Application == nil {
+		return nil
+	}
+	a, err := parseApplication(p.Scenario.Application)
+	if err == nil {
+		err = a.Find()
+	}
+	if err != nil {
+		return fmt.Errorf("application: %w", err)
+	}
+	return nil
+}
+
+// applicationFacts returns nil if the scenario has no application.
+func (x *Spec) applicationFacts() *results.Application {
+	a := x.Scenario.Application
+	if a == nil {
+		return nil
+	}
+	f := &results.Application{
+		Instances: chaos.InstanceNames(a.Instances), Keyed: a.Requests.Keyed && !setup.HasMessages(x.Scenario),
+		Settings: map[string]string{"instances": strconv.Itoa(a.Instances)},
+	}
+	add := func(path string, n *yaml.Node) {
+		words := []string{n.Value}
+		for _, item := range n.Content {
+			words = append(words, item.Value)
+		}
+		words[0] = path + "=" + words[0] // a name can mark its value as a secret
+		f.Settings[path] = strings.TrimSpace(strings.TrimPrefix(strings.Join(x.Secrets.Args(words), " "), path+"="))
+	}
+	for fields := a.Section().Content; len(fields) > 0; fields = fields[2:] {
+		switch name, value := fields[0].Value, fields[1]; name {
+		case "command", "args", "port", "restart":
+			add(name, value)
+		case "env":
+			for env := value.Content; len(env) > 0; env = env[2:] {
+				add("env."+env[0].Value, env[1])
+			}
+		}
+	}
+	return f
+}
+
+// startApplication is [trial.Config].StartApplication.
+func (x *Spec) startApplication(ctx context.Context, c bench.Cluster) (trial.Application, error) {
+	a, err := parseApplication(x.Scenario.Application)
+	if err != nil {
+		return nil, err
+	}
+	cluster, ok := c.(*server.Cluster)
+	if !ok {
+		return nil, errors.New("an application needs a real server that nines starts")
+	}
+	for _, variable := range environ.User() { // the application inherits them, and may log them
+		if name, _, _ := strings.Cut(variable, "="); name != "PWD" && name != "OLDPWD" {
+			x.Secrets.LearnArgs([]string{variable})
+		}
+	}
+	a.Keyed = a.Keyed && !setup.HasMessages(x.Scenario)
+	return cluster.StartApplication(ctx, a.Application)
+}
