@@ -264,3 +264,15 @@ func TestTimelineHasBothSides(t *testing.T) {
 		t.Errorf("lanes %q: %s", lanes.Rows, lanes.Alt)
 	}
 }
+
+func TestOneRowHasBothSides(t *testing.T) {
+	s := analysis.Analyze(behindApplication(1, downDuring(10, 25)), analysis.Options{})
+	table := NewReport(results.Manifest{}, []analysis.Summary{s}).Summary().Tables[0]
+	var seconds []float64
+	for _, c := range table.Rows[0][table.Keys:][:3] {
+		seconds = append(seconds, math.Round(c.Value.Estimate/1000))
+	}
+	if !slices.Equal(seconds, []float64{10, 15, 5}) {
+		t.Errorf("the row begins with %v s, under %+v", seconds, table.Columns)
+	}
+}

@@ -246,11 +246,11 @@ func outageOverview(run *view.Run, systems []*view.System) Table {
 
 // otherDowntimes chooses the downtimes that add information to the main one.
 func otherDowntimes(each func(visit func(source)), downtime metric.Metric) []metric.Metric {
-	return slices.DeleteFunc(metrics(metric.WriteDowntime, metric.ReadDowntime, metric.ApplicationDowntime), func(m metric.Metric) bool {
+	return slices.DeleteFunc(metrics(metric.WriteDowntime, metric.ReadDowntime, metric.ApplicationDowntime, metric.AddedDowntime), func(m metric.Metric) bool {
 		needed := false
 		each(func(s source) {
 			v, main := s.Value(m), s.Value(downtime)
-			needed = needed || v.Estimate > main.Estimate+max(v.Floor, v.Resolution) || m.ID == metric.ApplicationDowntime && v.Present()
+			needed = needed || v.Estimate > main.Estimate+max(v.Floor, v.Resolution) || m.Needs(metric.Route) && v.Present()
 		})
 		return !needed
 	})
@@ -295,7 +295,13 @@ func (t *Table) explain(run *view.Run, shown []metric.Metric, errorPeriod string
 				t.define("Downtime: time in which no probe, or no request of the workload, succeeded (a full outage).")
 			}
 		case metric.ApplicationDowntime:
-			t.define("Application downtime: time in which no request succeeded through the clients' route (proxy, pool or host list).")
+			if run.AnyKind(results.TrialKind.HasApplication) {
+				t.define("Application downtime: time in which no write succeeded through the application, or no request if it has no writes.")
+			} else {
+				t.define("Application downtime: time in which no request succeeded through the clients' route (proxy, pool or host list).")
+			}
+		case metric.AddedDowntime:
+			t.define("Added downtime: the part of that in which the database accepted writes.")
 		case metric.SuccessRatio:
 			t.define("Success ratio and latency: of the requests that were scheduled" + errorPeriod + ".")
 		case metric.ErrorRate:
