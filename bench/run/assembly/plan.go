@@ -90,13 +90,13 @@ func (at Pace) durationFor(p Trial, episodes int) time.Duration {
 		if p.Scenario.Load.Arrivals == scenario.Closed { // it has no idle time to skip, and its rate is unknown
 			return at.of(d/50, d, 5*d)
 		}
-		cpu := 100*time.Millisecond + d/400 + timeFor(ops.Total(), 15*time.Microsecond)
+		cpu := 100*time.Millisecond + d/2000 + timeFor(ops.Total(), 15*time.Microsecond)
 		return cpu * at.of(1, 2, 6)
 	}
 	d += costTime(p) + at.of(time.Second, 2*time.Second, 4*time.Second) // start-up, preload, read-back and analysis
-	if h := HostFor(p); h.Open != nil || h.Name == Kubernetes {
-		// Servers may need the settle timeout to form a cluster, and again to converge.
-		d += at.of(0, 0, 2*p.Scenario.Settle) + timeFor(ops.Preload+ops.Final, at.of(0, 0, time.Millisecond))
+	if h := HostFor(p); h.Open != nil || h.Name == Kubernetes && !SelectsPods(p) {
+		// Servers may be slow to form a cluster, to converge and to stop, and their disks slow for the preload.
+		d += at.of(0, 0, time.Minute) + timeFor(ops.Preload+ops.Final, at.of(0, 0, time.Millisecond))
 	}
 	return d
 }
