@@ -39,7 +39,7 @@ func Free(t testing.TB) string {
 // ends.
 func Serve(t testing.TB, at string, argv ...string) {
 	t.Helper()
-	p, err := route.Start(t.Context(), host.Process{Argv: argv}, t.TempDir(), at, slog.New(slog.DiscardHandler))
+	p, err := route.Start(t.Context(), host.Process{Argv: argv}, host.Place{}, t.TempDir(), at, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
