@@ -182,6 +182,8 @@ func goNumbers(trials []analysis.Summary) map[metric.ID]float64 {
 			x *= 1000
 		case strings.HasSuffix(m.Unit, "-%"):
 			x /= 100
+		case strings.HasSuffix(m.Unit, "/op"): // an operation is a trial
+			x *= float64(len(trials))
 		}
 		all[m.id] = x
 	}

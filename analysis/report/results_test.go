@@ -47,15 +47,24 @@ func killed(from, to time.Duration) bench.Interval {
 	return bench.Interval{Fault: "kill(n1)", Evidence: "killed", Start: from, Injected: from, HealFrom: to, End: to}
 }
 
-// resultOf returns the cell of the first table in a system's row, in the column whose heading has the given ending.
+// resultOf returns the cell in a system's row of the first table of speed or availability that has a column whose heading
+// has the given ending.
 func resultOf(t *testing.T, all []analysis.Summary, row int, heading string) string {
 	t.Helper()
-	grid := render.Format(&summarize(all).Tables[0])
-	column := slices.IndexFunc(grid.Headings, func(h string) bool { return strings.HasSuffix(h, heading) })
-	if column < 0 {
-		t.Fatalf("no column of %q ends in %q", grid.Headings, heading)
+	for _, table := range append(summarize(all).Tables, tablesIn(all, "availability")...) {
+		table.Inline = true
+		grid := render.Format(&table)
+		column := slices.IndexFunc(table.Columns, func(c section.Column) bool { return strings.HasSuffix(c.Heading, heading) })
+		if column >= 0 && (strings.HasPrefix(table.Title, "Speed") || table.Columns[column].Term == section.Availability.Term() || heading == "success ratio" && table.Title != "Faults") {
+			return grid.Rows[row][column].String()
+		}
 	}
-	return grid.Rows[row][column].String()
+	t.Fatalf("no column ends in %q", heading)
+	return ""
+}
+
+func speedOf(s section.Summary) section.Table {
+	return s.Tables[slices.IndexFunc(s.Tables, func(t section.Table) bool { return strings.HasPrefix(t.Title, "Speed") })]
 }
 
 func TestAvailabilityCanBeRecounted(t *testing.T) {
@@ -87,7 +96,7 @@ func TestAvailabilityCanBeRecounted(t *testing.T) {
 		"one outage in 4 trials": {[]analysis.Input{healthy, down, healthy, healthy}, "write availability", "97.5%"},
 		"no outage":              {[]analysis.Input{healthy}, "write availability", "over 99.80%"},
 		"down at the end":        {[]analysis.Input{served(failing(15*s, 20*s), unchanged, killed(15*s, 16*s))}, "write availability", "≤ 75.1%"},
-		"no probes":              {[]analysis.Input{unprobed}, "success ratio ≤10 s", "85%"},
+		"no probes":              {[]analysis.Input{unprobed}, "success ratio", "85%"},
 		"closed without probes":  {[]analysis.Input{closed}, "availability", "not measured"},
 	} {
 		var all []analysis.Summary
@@ -105,19 +114,19 @@ func TestRowSaysThatAServiceDidNotRecover(t *testing.T) {
 	fault := killed(8*s, 12*s)
 	recovered, stuck := served(failing(8*s, 10*s), unchanged, fault), served(failing(8*s, 12*s), unchanged, fault)
 	for want, trials := range map[string][]analysis.Input{
-		"2.00 s":                             {recovered},
-		"≥ 4.00 s|did not recover by itself": {stuck},
-		"2.00 s (range 2.00 to ≥ 4.00)|1 of 3 did not recover by itself": {recovered, stuck, recovered},
+		"2.00 s|yes":             {recovered},
+		"≥ 4.00 s|no":            {stuck},
+		"2.00 s|≥ 4.00 s|2 of 3": {recovered, stuck, recovered},
 	} {
 		var all []analysis.Summary
 		for i, in := range trials {
 			in.Facts.Trial, in.Facts.Repeat = fmt.Sprint("x-", i+1), i+1
 			all = append(all, analyzed(in)...)
 		}
-		grid := render.Format(&summarize(all).Tables[1])
+		grid := render.Format(&summarize(all).Tables[0])
 		var cells []string
 		for i, heading := range grid.Headings {
-			if heading == "write downtime" || heading == "recovery" {
+			if heading == "write downtime" || heading == "recovered by itself" || heading == "worst" && grid.Headings[i-1] == "write downtime" {
 				cells = append(cells, grid.Rows[0][i].String())
 			}
 		}
@@ -149,18 +158,18 @@ func TestThroughputIsComparedWithTheOfferedLoad(t *testing.T) {
 		saturate   bool
 	}{
 		"keeps up":            {served(unchanged, unchanged), "99.9 ops/s", true},
-		"fails under a fault": {served(failing(8*time.Second, 12*time.Second), unchanged, fault), "99.8 ops/s", true},
+		"fails under a fault": {served(failing(8*time.Second, 12*time.Second), unchanged, fault), "99.8 ops/s", false},
 		"falls behind":        {served(unchanged, func(s *bench.Sample) { s.Done += s.Due / 4 }), "80.0 ops/s", false},
 		"closed loop":         {closed, "99.9 ops/s", false},
 		"watch":               {watched(20*time.Second, unchanged), "99.9 ops/s", false},
 	} {
 		all := analyzed(c.in)
-		first := summarize(all).Brief().Tables[0]
+		first := speedOf(summarize(all).Brief())
 		text := strings.Join(append([]string{first.Title}, first.Notes...), "\n")
 		if got := resultOf(t, all, 0, "throughput"); !strings.HasPrefix(got, c.throughput) || strings.Contains(text, "nines saturate") != c.saturate {
 			t.Errorf("%s: the throughput is %s, want %s:\n%s", name, got, c.throughput, text)
 		}
-		if verbose := summarize(all).Tables[0].Notes; strings.Contains(strings.Join(verbose, " "), "nines project") != (len(c.in.Faults) > 0) {
+		if verbose := tablesIn(all, "availability")[0].Notes; strings.Contains(strings.Join(verbose, " "), "nines project") != (len(c.in.Faults) > 0) {
 			t.Errorf("%s: only a run with faults can be projected:\n%s", name, text)
 		}
 		messages.Check(t, name, text)
@@ -181,7 +190,7 @@ func TestErrorsWithoutDowntimeAreExplained(t *testing.T) {
 		}
 	}
 	explained := func(serve, load func(*bench.Sample)) []string {
-		return summarize(analyzed(served(serve, load, killed(from, to)))).Brief().Tables[1].Notes
+		return summarize(analyzed(served(serve, load, killed(from, to)))).Brief().Tables[0].Notes
 	}
 	for name, c := range map[string]struct {
 		serve, load func(*bench.Sample)
@@ -256,8 +265,8 @@ func TestReportsOpenWithTheResults(t *testing.T) {
 		text  string
 		order []string
 	}{
-		{page, []string{title, "86.5%", "1.40 s", plot.Percentiles(quickstart()).Title, `<section id="time"`, `<figure class="board`}},
-		{tables(t, "quickstart"), []string{title, "86.5%", "Consistency:", "1.40 s"}},
+		{page, []string{"recovered by itself", "1.40 s", "1.23 ms", plot.Percentiles(quickstart()).Title, `<section id="time"`, `<figure class="board`}},
+		{tables(t, "quickstart"), []string{title, "1.40 s", "1.23 ms", "Consistency:", "86.5%"}},
 	} {
 		last := -1
 		for _, part := range c.order {

@@ -80,11 +80,11 @@ func TestSummaryGolden(t *testing.T) {
 	}
 }
 
-// The summary of one system starts with the three results, fits on a screen of 24 lines, and leaves the definitions to --verbose.
+// The summary of one system starts with the cost of its faults, fits on a screen of 24 lines, and leaves the definitions to --verbose.
 func TestAnswerComesFirst(t *testing.T) {
 	all := quickstart()[1:2]
 	got := summaryOf(t, all, View{})
-	if first, _, _ := strings.Cut(got, "\n\n"); !strings.Contains(flat(first), "2000 ops/s 1.23 ms 2.46 ms 86.5% 87.5% passed") || strings.Count(got, "\n") > 24 {
+	if first, _, _ := strings.Cut(got, "\n\n"); !strings.Contains(flat(first), "kill(leader) for 4 s 1.40 s 67.4% yes none seen") || strings.Count(got, "\n") > 24 {
 		t.Errorf("the summary does not start with the results, or is too long:\n%s", got)
 	}
 	messages := golden.Open(t)
@@ -190,7 +190,7 @@ func TestReadsAndWritesAreShownApart(t *testing.T) {
 	e := &all[0].Episodes[0]
 	e.Out, e.OutReads, e.OutWrites = analysis.Stretches{}, analysis.Stretches{}, analysis.Stretches{Total: 3210}
 	got := summaryOf(t, all, View{})
-	mustSay(t, got, "1 3.21 s")
+	mustSay(t, got, "4 s 3.21 s")
 	mustNotSay(t, got, " read ")
 	e.OutReads.Total = 5000
 	mustSay(t, summaryOf(t, all, View{}), " read ", "3.21 s 5.00 s")

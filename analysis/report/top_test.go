@@ -24,7 +24,7 @@ func TestReportsBeginWithTheThresholds(t *testing.T) {
 		r.Thresholds = []results.Threshold{passed, other}
 		markdown, page := markdownAndPage(t, r)
 		for _, text := range []string{markdown, page} {
-			above, _, _ := strings.Cut(text, r.Summary().Tables[0].Title)
+			above, _, _ := strings.Cut(text, "recovered by itself")
 			if at := strings.Index(above, result); at < 0 || at > strings.Index(above, "PASS") {
 				t.Errorf("%s is not the first result above the other tables", result)
 			}

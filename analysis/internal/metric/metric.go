@@ -188,8 +188,10 @@ func (m Metric) HasTotal() bool {
 }
 
 // CountsDamage reports whether the metric counts events such as lost writes, which have happened even if
-// their trial is not valid.
-func (m Metric) CountsDamage() bool { return m.Aggregate == Sum && m.Better == results.Less }
+// their trial is not valid. What is counted like outages is no such event, because a busy machine can cause it.
+func (m Metric) CountsDamage() bool {
+	return m.Aggregate == Sum && m.Better == results.Less && m.Group != flaws.OutageCount
+}
 
 // Unit is the unit of a metric's values.
 type Unit string

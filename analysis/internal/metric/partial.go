@@ -10,9 +10,11 @@ import (
 // workload shows what fraction of real traffic a dead or hung node affects.
 const (
 	partialWindow = 20   // requests that are evaluated together
-	partialFloor  = 500  // ms; a shorter total is indistinguishable from a scheduling hiccup
 	maxDelayed    = 1000 // ms; requests that are older when an outage begins are not attributed to it
 )
+
+// PartialFloor is the shortest partial outage, in ms. A shorter one is indistinguishable from a scheduling hiccup.
+const PartialFloor = 500
 
 // PartialShare is the fraction of a window's requests that must have failed or missed the deadline.
 const PartialShare = 0.1
@@ -85,7 +87,7 @@ func partialOutage(s *analysis.Summary, from, to float64) degradation {
 	}
 	d.censored = period >= 0
 	finish(end)
-	if d.ms < partialFloor {
+	if d.ms < PartialFloor {
 		return degradation{measured: true}
 	}
 	return d

@@ -1,15 +1,12 @@
 package section
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
-	"nines/internal/humanize"
 	"nines/results"
 )
 
@@ -60,26 +57,16 @@ func deadlineOf(run *view.Run) string {
 	return duration(d)
 }
 
-// noteAvailability says what the availability of a table means, and what it cannot be compared with.
+// noteAvailability says what the availability of a table means.
 func (t *Table) noteAvailability(run *view.Run, systems []*view.System, up availabilityMeasure) {
 	if up.meaning != "" {
 		t.define(up.meaning)
 	}
-	var sentences []string
 	if slices.ContainsFunc(systems, func(s *view.System) bool { return s.Value(goodRequests()).Present() }) {
-		sentences = append(sentences, goodRequestsNote(run))
-	}
-	if len(run.Faults) > 0 && run.Any(func(f *results.Facts) bool { return f.Probe > 0 }) {
-		sentences = append(sentences, "For yearly downtime, run nines project.")
-	}
-	if sentences != nil {
-		t.define(strings.Join(sentences, " "))
+		t.define(goodRequestsNote(run))
 	}
 	errors := speedOf(run, systems).errors.Metric()
 	for _, s := range systems {
-		if faults := analysis.Spared(s.Trials, run.Trials); len(faults) > 0 {
-			t.note(fmt.Sprintf("Do not compare the availability of %s: it was spared %s.", s.Base(), humanize.All(faults)))
-		}
 		c := up.cell(s)
 		if !c.Complement {
 			continue

@@ -147,7 +147,7 @@ func requestMetrics(run *view.Run, systems []*view.System, faults []view.Fault) 
 	return slices.DeleteFunc(shown, func(m metric.Metric) bool { return !measuredUnderFaults(systems, m) })
 }
 
-// errorsOutlastDowntime reports whether a row's error time is clearly longer than all of its downtimes.
+// errorsOutlastDowntime reports whether a row's error time exceeds all of its downtimes by what counts as a partial outage.
 func errorsOutlastDowntime(shown []metric.Metric, cells []Cell) bool {
 	var errors, downtime float64
 	for i, m := range shown {
@@ -158,7 +158,7 @@ func errorsOutlastDowntime(shown []metric.Metric, cells []Cell) bool {
 			downtime = max(downtime, v.Estimate+v.Resolution, v.Shared())
 		}
 	}
-	return flaws.Exceeds(errors, downtime)
+	return errors > downtime+metric.PartialFloor
 }
 
 // addWorst inserts the longest sample of each value after a column.

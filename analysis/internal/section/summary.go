@@ -69,7 +69,7 @@ func (r *Report) summary() Summary {
 	hasRowPerCell := sweep.Find(r.Run, sweep.Retries) != nil
 	if general || r.Run.Purpose == view.Measurement && !hasRowPerCell {
 		s.Tables = append(s.Tables, r.opening(true, general)...)
-		if !hasHolders(r.Run) { // the opening has every fault then
+		if !general && !hasHolders(r.Run) || r.overflowsSummary() {
 			s.Tables = append(s.Tables, nonEmpty(faultTable(r))...)
 		}
 	}
@@ -120,9 +120,13 @@ func (r *Report) opening(short, general bool) []Table {
 	if short {
 		maintenance.keepFirst(summaryFaultRows)
 	}
-	switch most := max(1, summaryFaultRows/max(1, len(systems))); {
+	rows := summaryFaultRows
+	if r.LeadsWithFaultTable() { // it follows, and has every fault
+		rows /= 2
+	}
+	switch most := max(1, rows/max(1, len(systems))); {
 	case len(unplanned) == 0:
-	case short && len(unplanned) > most && !hasHolders(run): // the handovers matter even for a fault with little downtime
+	case short && r.overflowsSummary() && len(unplanned) > most:
 		faults = faultOverview(run, systems, longestFaults(run, unplanned, most), short)
 		faults.note(fmt.Sprintf("Of %d faults, this shows the %d with the longest downtime; the full tables have all of them.", len(unplanned), most))
 	default:
@@ -133,6 +137,13 @@ func (r *Report) opening(short, general bool) []Table {
 		return r.results(short, false)
 	}
 	return slices.Concat(r.withoutOnlyName(short, outages, faults, maintenance), r.results(short, short), r.transactionOverview(short))
+}
+
+// overflowsSummary reports whether a summary has no room for each fault and system. It always has for an election, whose
+// handovers matter even under a fault with little downtime.
+func (r *Report) overflowsSummary() bool {
+	systems := len(r.Run.Systems)
+	return (systems > summarySystems || systems*len(r.Run.Faults) > summaryFaultRows) && !hasHolders(r.Run)
 }
 
 func (r *Report) shownSystems(short bool) []*view.System {
@@ -162,11 +173,18 @@ func (r *Report) overview(short bool) []Table {
 		latency = Table{}
 	}
 	latency.detail = !short || len(run.Faults) > 0
+	requests := requestsUnderFaults(run, systems)
+	if short && len(requests.Rows) > summarySystems/2 {
+		requests = Table{}
+	}
+	if short && r.overflowsSummary() {
+		latency = Table{}
+	}
 	var failovers Table
 	if len(run.Faults) == 0 || !run.EveryKind(results.TrialKind.KnowsFaults) {
 		failovers = lossesByFailover(run, short)
 	}
-	return r.withoutOnlyName(short, requestsUnderFaults(run, systems), shardOverview(run, systems, short), failovers, messageOverview(run, systems),
+	return r.withoutOnlyName(short, requests, shardOverview(run, systems, short), failovers, messageOverview(run, systems),
 		watcherOverview(run, systems), costOverview(run, systems), utilizationOverview(systems), latency)
 }
 
