@@ -13,6 +13,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
+	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/results"
 	"nines/testbed/support/golden"
@@ -96,7 +97,7 @@ func TestAvailabilityCanBeRecounted(t *testing.T) {
 		"one outage in 4 trials": {[]analysis.Input{healthy, down, healthy, healthy}, "write availability", "97.5%"},
 		"no outage":              {[]analysis.Input{healthy}, "write availability", "over 99.80%"},
 		"down at the end":        {[]analysis.Input{served(failing(15*s, 20*s), unchanged, killed(15*s, 16*s))}, "write availability", "≤ 75.1%"},
-		"no probes":              {[]analysis.Input{unprobed}, "success ratio", "85%"},
+		"no probes":              {[]analysis.Input{unprobed}, "success ratio", "85% (60.9% to 100%)"},
 		"closed without probes":  {[]analysis.Input{closed}, "availability", "not measured"},
 	} {
 		var all []analysis.Summary
@@ -275,6 +276,56 @@ func TestReportsOpenWithTheResults(t *testing.T) {
 				t.Errorf("%q is missing or out of order in %q", part, c.order)
 			}
 			last = at
+		}
+	}
+}
+
+// Requests that a retry saves are no errors, so the error time is shorter than the downtime.
+func TestErrorTimeDiffersFromDowntime(t *testing.T) {
+	const s = time.Second
+	retriedFor2s := func(x *bench.Sample) {
+		switch {
+		case x.Due < 8*s || x.Due >= 13*s:
+		case x.Due >= 11*s:
+			x.Done = 13*s + 20*msec
+		default:
+			x.Outcome, x.Done = bench.Rejected, x.Due+2*s
+		}
+	}
+	all := analyzed(served(retriedFor2s, unchanged, killed(8*s, 16*s)))
+	row := numbersOf(summarize(all).Tables[0])
+	if down, errors := row["write downtime"], row["error time"]; down < 4950 || down > 5050 || errors < 2980 || errors > 3020 {
+		t.Errorf("the first row is %v, want 5 s of downtime and 3 s of errors", row)
+	}
+	for bound, want := range map[string]threshold.Status{"error_time < 3.1s": threshold.Pass, "error_time < 2.9s": threshold.Fail} {
+		if got := statusOfThreshold(t, bound, all...); got != want {
+			t.Errorf("%s: got %v, want %v", bound, got, want)
+		}
+	}
+}
+
+func TestFailoversOfEachFaultAndWithoutOne(t *testing.T) {
+	const s = time.Second
+	stall := killed(14*s, 15*s)
+	stall.Fault, stall.Step = "pause(n1)", 1
+	in := served(unchanged, unchanged, killed(8*s, 12*s), stall)
+	in.Facts.Nodes = []string{"n1", "n2"}
+	for i, e := range []bench.Event{{At: -s, Node: "n2"}, {At: 3 * s, Node: "n1"}, {At: 9 * s, Node: "n2"}, {At: 10 * s, Node: "n1"}, {At: 15 * s, Node: "n1"}} {
+		e.Kind, e.Term = bench.EventLeader, uint64(i+1)
+		in.Events = append(in.Events, e)
+	}
+	all := analyzed(in)
+	first := summarize(all).Brief().Tables[0]
+	last := len(first.Columns) - 1
+	if first.Columns[last].Heading != "failovers" || first.Rows[0][last].Value.Estimate != 2 || first.Rows[1][last].Value.Estimate != 0 {
+		t.Errorf("want 2 failovers under the first fault, and none for a re-election:\n%s", text(first))
+	}
+	mustSay(t, strings.Join(first.Notes, " "), "1 failover without a fault")
+	for bound, want := range map[string]threshold.Status{
+		"failovers(fault=pause(n1)) = 0": threshold.Pass, "failovers(fault=kill(n1)) = 0": threshold.Fail, "failovers = 3": threshold.Pass,
+	} {
+		if got := statusOfThreshold(t, bound, all...); got != want {
+			t.Errorf("%s: got %v, want %v", bound, got, want)
 		}
 	}
 }

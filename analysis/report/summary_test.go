@@ -146,7 +146,7 @@ func TestDifferentTimeoutsAreNoted(t *testing.T) {
 
 // In this recording, the leader was paused for 17 s, and clients kept sending it a third of their requests.
 func TestPartialOutageIsVisible(t *testing.T) {
-	if got := recordedSummary(t, "servers-paused-leader"); !regexp.MustCompile(`pause\(leader\) 1 1\.3\d s .* 1[45]\.\d s \(3\d\.\d%\)`).MatchString(flat(got)) {
+	if got := recordedSummary(t, "servers-paused-leader"); !regexp.MustCompile(`pause\(leader\) 1\.3\d s .* 3\d% of the requests failed or were late for (at least )?1[45]\.\d s`).MatchString(flat(got)) {
 		t.Errorf("want 1.3 s of downtime, then about 15 s in which a third of the requests failed:\n%s", got)
 	}
 }
@@ -154,7 +154,7 @@ func TestPartialOutageIsVisible(t *testing.T) {
 // In this recording, a server answered 503 at once for 1.5 s of 7 s.
 func TestFailuresAreNotLatency(t *testing.T) {
 	got := recordedSummary(t, "watch")
-	if !regexp.MustCompile(`consistency [\d.]+ ops/s†? \(78\.\d%\) 21\.\d%†? [\d.]+ ms†? [\d.]+ ms`).MatchString(flat(got)) || !regexp.MustCompile(`downtime \(gap_total\) 1†? 1\.[45]\d s`).MatchString(flat(got)) {
+	if !regexp.MustCompile(`consistency [\d.]+ ops/s†? \(78\.\d%\) 21\.\d%†? [\d.]+ ms†? [\d.]+ ms`).MatchString(flat(got)) || !regexp.MustCompile(`\(gap_total\) error time 1†? 1\.[45]\d s`).MatchString(flat(got)) {
 		t.Errorf("want an error rate of 21%%, latencies in milliseconds and one outage of 1.5 s:\n%s", got)
 	}
 	mustNotSay(t, got, "> 2 s", "--repeat")

@@ -115,7 +115,9 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, s
 		t.drop(1)
 		t.Grouped = false
 	}
-	if partial {
+	if note := longestPartialOutage(run, systems, faults); note != "" {
+		t.note(note)
+	} else if partial {
 		t.note("Where errors outlast the downtime, some requests failed while others succeeded.")
 	}
 	t.noteOtherFailovers(systems)
@@ -159,6 +161,32 @@ func errorsOutlastDowntime(shown []metric.Metric, cells []Cell) bool {
 		}
 	}
 	return errors > downtime+metric.PartialFloor
+}
+
+// longestPartialOutage describes the row with the longest partial outage, or returns "". Late requests count in it, so
+// no time in the table may show it.
+func longestPartialOutage(run *view.Run, systems []*view.System, faults []view.Fault) (note string) {
+	longest := 0.0
+	for _, f := range faults {
+		for _, s := range systems {
+			in := s.Under(f)
+			v := in.Value(metric.PartialOutage.Metric())
+			if !(v.Estimate > longest) || hasHolders(run) {
+				continue
+			}
+			longest = v.Estimate
+			where, length := FaultName(f), millis(analysis.MS(longest))
+			if len(run.Systems) > 1 {
+				where += " in " + s.Name
+			}
+			if v.Censored {
+				length = "at least " + length
+			}
+			note = fmt.Sprintf("Longest partial outage: %.0f%% of the requests failed or were late for %s under %s.",
+				100*in.Value(metric.PartialOutageShare.Metric()).Estimate, length, where)
+		}
+	}
+	return note
 }
 
 // addWorst inserts the longest sample of each value after a column.
