@@ -8,6 +8,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/speed"
 	"nines/analysis/plot"
 	"nines/analysis/plot/plottest"
 	"nines/results"
@@ -193,5 +194,24 @@ func TestRetrySweepHasATableAndAChart(t *testing.T) {
 	mustSay(t, charts[0].Alt, "300 ms at 100/s, ≥ 5.6 s at 200/s")
 	if _, err := charts[0].SVG(plot.Narrow); err != nil {
 		t.Error(err)
+	}
+}
+
+// Retry policies at one load are told apart by their recovery times, however many there are.
+func TestRetryPoliciesHaveRecoveryTimesWithoutASweep(t *testing.T) {
+	for _, policies := range []uint32{2, 8} {
+		var all []analysis.Summary
+		for tries := uint32(1); tries <= policies; tries++ {
+			s := throttled(tries, func(e *analysis.Episode) { e.HealBack = 300 })
+			if tries == 2 {
+				neverRecovers(&s.Episodes[0])
+			}
+			f := &s.Facts
+			f.Policy, f.System = fmt.Sprintf("retry(tries=%d, timeout=1s)", tries), fmt.Sprintf("raft,policy#%d", tries)
+			f.Variant, f.AttemptTimeout = []results.Variable{{Name: "policy", Value: f.Policy}}, time.Second
+			s.Under = []speed.Under{{Number: 1, Fault: s.Episodes[0].Fault, Seconds: 1}}
+			all = append(all, s)
+		}
+		mustSay(t, text(summarize(all).Brief().Tables[0]), "goodput recovery after healing", "300 ms", "≥ 5.60 s")
 	}
 }

@@ -143,7 +143,7 @@ func requestMetrics(run *view.Run, systems []*view.System, faults []view.Fault) 
 	if !down { // the faults can only have slowed the system down
 		shown = append(shown, metric.LatencyP99.Metric())
 	}
-	if run.Any(func(f *results.Facts) bool { return f.AttemptTimeout > 0 }) { // retries can prolong an overload
+	if retriesAfterTimeout(run) {
 		shown = append(shown, metric.RecoveryAfterHeal.Metric())
 	}
 	return slices.DeleteFunc(shown, func(m metric.Metric) bool { return !measuredUnderFaults(systems, m) })

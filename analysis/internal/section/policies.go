@@ -96,13 +96,44 @@ func policyTable(system *view.System) Table {
 	return t
 }
 
+// fewPolicyRows reports whether the usual first table, with a row for each fault and policy, is short enough to compare them.
+func fewPolicyRows(run *view.Run) bool {
+	return len(run.Faults) > 0 && len(run.Systems)*len(run.Faults) <= summarySystems/2
+}
+
+func policyParts(r *Report) []Part {
+	p := Part{Tables: policies(r)}
+	if fewPolicyRows(r.Run) {
+		p.Place = Details
+	}
+	return []Part{p}
+}
+
+// retriesAfterTimeout reports whether some client gives up on an attempt. Its retries can then prolong an overload, so the
+// time to recover matters.
+func retriesAfterTimeout(run *view.Run) bool {
+	return run.Any(func(f *results.Facts) bool { return f.AttemptTimeout > 0 })
+}
+
 // policyAnswer returns the summary's table of load-balancing policies. It covers only the first system;
 // the full tables have the others.
 func policyAnswer(r *Report) []Table {
 	all := policies(r)
-	if len(all) == 0 {
+	if len(all) == 0 || fewPolicyRows(r.Run) {
 		return nil
 	}
 	first := &r.Run.Trials[0].Facts
-	return []Table{all[0].pivot("Requests to "+withoutPolicy(first)+" that succeeded within "+duration(first.Deadline)+", by fault", 1, 2)}
+	t := all[0].pivot("Requests to "+withoutPolicy(first)+" that succeeded within "+duration(first.Deadline)+", by fault", 1, 2)
+	if retriesAfterTimeout(r.Run) {
+		recovery := metric.RecoveryAfterHeal.Metric()
+		var cells []Cell
+		for _, row := range t.Rows {
+			trials := slices.DeleteFunc(slices.Clone(r.Run.Trials), func(s *analysis.Summary) bool {
+				return withoutPolicy(&s.Facts) != withoutPolicy(first) || view.Setting(&s.Facts, policyAxes...) != row[0].Text
+			})
+			cells = append(cells, value(injectionsOf(view.NewSystem("", trials), "").Value(recovery).Max()))
+		}
+		t.insert(len(t.Columns), metricColumn(recovery).headed("longest "+recovery.Heading()), cells)
+	}
+	return []Table{t}
 }

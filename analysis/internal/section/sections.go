@@ -36,7 +36,7 @@ var sections = []struct {
 	{"search-rounds", Lead, everywhere, nil, tables(roundsOfSearch)},
 	{"controls", Lead, everywhere | Live, nil, tables(controls)},
 	{"commit-cost", Lead, everywhere | Live, nil, tables(commitCost)},
-	{"policies", Lead, everywhere | Live, nil, several(policies)},
+	{"policies", Lead, everywhere | Live, nil, policyParts},
 	{"published", Lead, everywhere | Live, nil, tables(published)},
 	{"sweeps", Lead, everywhere | Live, nil, sweepParts},
 	{"redundancy", Lead, everywhere | Live, nil, several(replicaCounts)},
