@@ -184,8 +184,10 @@ func (r *Report) overview(short bool) []Table {
 	if len(run.Faults) == 0 || !run.EveryKind(results.TrialKind.KnowsFaults) {
 		failovers = lossesByFailover(run, short)
 	}
+	utilization := utilizationOverview(systems)
+	utilization.detail = len(run.Faults) > 0
 	return r.withoutOnlyName(short, requests, shardOverview(run, systems, short), failovers, messageOverview(run, systems),
-		watcherOverview(run, systems), costOverview(run, systems), utilizationOverview(systems), latency)
+		watcherOverview(run, systems), costOverview(run, systems), utilization, latency)
 }
 
 // overviewParts moves the tables of the overview that repeat values of other tables to the details.
