@@ -118,6 +118,8 @@ type Options struct {
 	Cutoff time.Duration
 	// By, if set, identifies the exact binary that runs the analysis: see [Known].
 	By string
+	// ReadOnly makes [Trial] write nothing, and return an [UnsavedError].
+	ReadOnly bool
 }
 
 // withoutNames drops the names for keys and values. They stay in trial.json, and the

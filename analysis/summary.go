@@ -1,6 +1,8 @@
 package analysis
 
 import (
+	"cmp"
+	"path/filepath"
 	"time"
 
 	"nines/analysis/internal/availability"
@@ -31,6 +33,8 @@ type Summary struct {
 	Gates   []Gate        `json:"gates"`
 	Verdict Verdict       `json:"verdict"` // the worst of Checks: illegal, unknown, ok; n/a if all are n/a
 	Checks  []Check       `json:"checks"`
+
+	Source Source `json:"-"`
 
 	Counts     Counts    `json:"counts"` // Main operations due in the measured period
 	Throughput float64   `json:"throughput_ops_s"`
@@ -137,4 +141,16 @@ func WorstAt(list []Worst, length time.Duration) (w Worst, ok bool) {
 // the other failed checks, which may have found the same violation. first is nil if none failed.
 func FirstIllegal(checks []Check) (first *Check, others []string) {
 	return verdict.FirstIllegal(checks)
+}
+
+// A Source says where a trial comes from, if it is shown beside those of other runs. Otherwise it is the zero value.
+type Source struct {
+	Dir   string            // the trial's directory
+	Peers string            // names the runs with the same conditions, outside of which the trial is not ranked
+	Tuned map[string]string // the scenario fields that configure the system or its clients, and differ between the runs
+}
+
+// Dir returns the directory of the trial, given that of its run.
+func (s *Summary) Dir(run string) string {
+	return cmp.Or(s.Source.Dir, filepath.Join(run, results.TrialsDir, s.Facts.Trial))
 }

@@ -2,6 +2,7 @@ package analysis
 
 import (
 	"bytes"
+	"io/fs"
 
 	"nines/analysis/internal/record"
 	"nines/bench"
@@ -35,6 +36,9 @@ func Trial(dir string, opts Options) (Summary, error) {
 	}
 	if s.AllParts, err = requestsOfParts(dir, &s.Facts); err != nil {
 		return Summary{}, err
+	}
+	if opts.ReadOnly {
+		return s, &UnsavedError{fs.ErrPermission, latency.Bytes()}
 	}
 	if err := save(dir, &s, latency.Bytes(), records); err != nil {
 		return s, &UnsavedError{err, latency.Bytes()}

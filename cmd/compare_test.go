@@ -247,7 +247,7 @@ func TestCompareRefuses(t *testing.T) {
 		{"old", "--by", "system"},
 		{"old", "old/nosuch"},
 		{"old", "empty"},
-		{"old", "other"},
+		{"old", "other", "--json"},
 		{"old", "old"},
 		{"old", "other", "--threshold", "respnse_p99 <= baseline + 10%"},
 		{"old", "other", "--threshold", "response_p99"},

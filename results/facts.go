@@ -29,6 +29,7 @@ type Facts struct {
 	Adapter    string            `json:"adapter"`
 	Settings   map[string]string `json:"settings,omitempty"`    // the system's effective settings
 	NonDefault []string          `json:"non_default,omitempty"` // the settings that the scenario changed, and args, env or config if it has them
+	Config     map[string]string `json:"config,omitempty"`      // the options in the system's config, without secrets; Settings has only its digest
 	Guarantees Guarantees        `json:"guarantees"`
 	Variant    []Variable        `json:"variant,omitempty"` // the trial's values on the axes of the matrix
 	Repeat     int               `json:"repeat"`            // from 1

@@ -17,6 +17,9 @@ import (
 	"nines/results"
 )
 
+// ErrNoPair means that two runs have nothing in common that [Chosen.Runs] could compare.
+var ErrNoPair = errors.New("no system is in both runs")
+
 // Runs compares run b with the baseline run a, system by system and, in a matrix, cell by cell. Systems
 // that only one run has are listed in Unmatched. Trials that cannot serve as evidence are excluded and
 // listed in LeftOut; see [analysis.Summary.NoEvidence].
@@ -43,9 +46,11 @@ func (m Chosen) Runs(a, b Run) (Comparison, error) {
 		c.Unmatched = append(c.Unmatched, g.unmatchedText(b.Dir))
 	}
 	if len(c.Pairs) == 0 {
-		return c, errors.New("no system is in both runs: " + strings.Join(c.Unmatched, "; "))
+		return c, fmt.Errorf("%w: %s", ErrNoPair, strings.Join(c.Unmatched, "; "))
 	}
-	c.Notes = environmentDifferences(&a.Manifest, &b.Manifest)
+	for _, d := range environmentDifferences(&a.Manifest, &b.Manifest) {
+		c.Notes = append(c.Notes, c.describe(d, ";"))
+	}
 	c.noteRun(&a, "A")
 	c.noteRun(&b, "B")
 	c.finish()
@@ -169,7 +174,7 @@ func (c *Comparison) pair(name string, a, b Side) {
 	p := Pair{Name: name, A: a, B: b}
 	if a.Trials > 0 && b.Trials > 0 {
 		for _, d := range settingDifferences(a.trials[0], b.trials[0]) {
-			c.note(name, "%s", d)
+			c.note(name, "%s", c.describe(d, ","))
 		}
 		if p.Spared = describeMissedFaults(&a, &b); p.Spared != "" {
 			c.note(name, "not compared, because %s.", p.Spared)

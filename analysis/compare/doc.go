@@ -43,6 +43,8 @@ type Comparison struct {
 	Unmatched []string  `json:"unmatched"` // describes the systems that only one side has
 	Notes     []string  `json:"notes"`     // differences in the setup, and data that is missing
 
+	Differences [][3]string `json:"-"` // the name of each setting that differs, and its values in A and B
+
 	chosen Chosen
 	notes  []note
 }

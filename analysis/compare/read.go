@@ -15,6 +15,7 @@ type Run struct {
 	Dir      string
 	Manifest results.Manifest
 	Trials   []Trial // in the order of the manifest
+	Stored   *results.Run
 }
 
 // A Trial is one trial of a run, or one part of a trial that ran in several.
@@ -29,7 +30,7 @@ type Trial struct {
 
 // Of returns the intact trials of a run.
 func Of(run *stored.Run) (Run, error) {
-	r := Run{Dir: run.Dir(), Manifest: run.Manifest()}
+	r := Run{Dir: run.Dir(), Manifest: run.Manifest(), Stored: run.Run}
 	for i := range run.Summaries {
 		responses, err := run.Responses(&run.Summaries[i])
 		if err != nil {

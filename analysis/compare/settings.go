@@ -5,35 +5,62 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"nines/internal/humanize"
 	"nines/results"
 )
 
-// settingDifferences describes the settings in which two trials differ, because these may explain a
-// difference in their results.
-func settingDifferences(a, b *Trial) []string {
-	x, y := recordedSettings(a), recordedSettings(b)
-	if a.Settings != nil && b.Settings != nil {
-		x, y = scenarioSettings(a), scenarioSettings(b)
-	}
-	if f, g := &a.Summary.Facts, &b.Summary.Facts; f.Adapter == g.Adapter {
-		x, y = append(x, systemSettings(f)...), append(y, systemSettings(g)...)
-	} else if f.System == g.System {
-		x, y = append(x, setting{"system", []string{f.Adapter}}), append(y, setting{"system", []string{g.Adapter}})
-	}
-	var out []string
-	for _, name := range names(x, y) {
-		if v, w := x.lookup(name), y.lookup(name); !slices.Equal(v, w) {
-			out = append(out, fmt.Sprintf("Different %s: %s in A, %s in B", name, describeExtra(v, w), describeExtra(w, v)))
+// A difference is a setting with its values on two sides.
+type difference struct {
+	name string
+	a, b []string
+}
+
+func differences(x, y settingList) (out []difference) {
+	for _, s := range slices.Concat(x, y) {
+		d := difference{s.name, x.lookup(s.name), y.lookup(s.name)}
+		if !slices.Equal(d.a, d.b) && !slices.ContainsFunc(out, func(o difference) bool { return o.name == d.name }) {
+			out = append(out, d)
 		}
 	}
 	return out
 }
 
+// settingDifferences returns the settings in which two trials differ, because these may explain a
+// difference in their results.
+func settingDifferences(a, b *Trial) []difference {
+	x, y := conditions(a, b), conditions(b, a)
+	if f, g := &a.Summary.Facts, &b.Summary.Facts; f.Adapter == g.Adapter {
+		x, y = append(x, systemSettings(f)...), append(y, systemSettings(g)...)
+	} else if f.System == g.System {
+		x, y = append(x, setting{"system", []string{f.Adapter}}), append(y, setting{"system", []string{g.Adapter}})
+	}
+	return differences(x, y)
+}
+
+// conditions returns what a trial ran under, in the terms that another trial has too.
+func conditions(t, other *Trial) settingList {
+	if t.Settings == nil || other.Settings == nil {
+		return recordedSettings(t)
+	}
+	return scenarioSettings(t)
+}
+
+// describe adds a difference to c.Differences, and returns it as a note with the given separator.
+func (c *Comparison) describe(d difference, separator string) string {
+	row := [3]string{d.name, describeExtra(d.a, d.b), describeExtra(d.b, d.a)}
+	if !slices.Contains(c.Differences, row) {
+		c.Differences = append(c.Differences, row)
+	}
+	return fmt.Sprintf("Different %s: %s in A%s %s in B", row[0], row[1], separator, row[2])
+}
+
+const emptyList = "[]"
+
 // describeExtra lists the first few values of a setting that the other trial does not have.
 func describeExtra(values, others []string) string {
-	const most, emptyList = 3, "[]"
+	const most = 3
 	var out []string
 	for _, v := range values {
 		if !slices.Contains(others, v) && v != emptyList {
@@ -66,18 +93,8 @@ func (l settingList) lookup(name string) []string {
 	return nil
 }
 
-// names returns the names of the settings in either list, without duplicates.
-func names(x, y settingList) (out []string) {
-	for _, s := range slices.Concat(x, y) {
-		if !slices.Contains(out, s.name) {
-			out = append(out, s.name)
-		}
-	}
-	return out
-}
-
 // ignoredFields are the scenario fields that do not describe the conditions of a single trial.
-var ignoredFields = []string{"name", "description", "systems", "repeat", "seed", "thresholds", "matrix"}
+var ignoredFields = []string{"name", "description", "family", "systems", "repeat", "seed", "thresholds", "matrix"}
 
 // scenarioSettings returns the trial's effective scenario fields, with list items grouped.
 func scenarioSettings(t *Trial) (out settingList) {
@@ -115,16 +132,16 @@ func recordedSettings(t *Trial) settingList {
 	}
 	out := settingList{{"faults", faultsOf(t)}}
 	for _, s := range []struct{ name, value string }{
-		{"clocks", clock},
-		{"hosts", f.Host},
-		{"numbers of nodes", fmt.Sprint(len(f.Nodes))},
-		{"workloads", f.Workload},
-		{"arrivals", f.Arrivals},
-		{"rates", rate(f)},
-		{"durations", f.Duration.String()},
-		{"deadlines", f.Deadline.String()},
-		{"client timeouts", f.Abandon.String()},
-		{"probe periods", f.Probe.String()},
+		{"time", clock},
+		{"host", f.Host},
+		{"nodes", fmt.Sprint(len(f.Nodes))},
+		{"workload.name", f.Workload},
+		{"load.arrivals", f.Arrivals},
+		{"load.rate", rate(f)},
+		{"duration", f.Duration.Round(100 * time.Millisecond).String()},
+		{"load.deadline", f.Deadline.String()},
+		{"load.abandon", f.Abandon.String()},
+		{"probe period", f.Probe.String()},
 	} {
 		out = append(out, setting{s.name, []string{s.value}})
 	}
@@ -149,14 +166,8 @@ func faultsOf(t *Trial) (out []string) {
 	return out
 }
 
-// environmentDifferences describes how the machines and the nines binaries of two runs differ.
-func environmentDifferences(a, b *results.Manifest) []string {
-	var out []string
-	differ := func(what, x, y string) {
-		if x != y {
-			out = append(out, fmt.Sprintf("Different %s: %s in A; %s in B", what, x, y))
-		}
-	}
+// environmentDifferences returns how the machines and the nines binaries of two runs differ.
+func environmentDifferences(a, b *results.Manifest) []difference {
 	machine := func(m *results.Manifest) string {
 		var kernel strings.Builder
 		kernel.WriteString(m.Machine.Kernel)
@@ -165,11 +176,10 @@ func environmentDifferences(a, b *results.Manifest) []string {
 		}
 		return fmt.Sprintf("%s with %d cores, %s, %s", m.Machine.CPU, m.Machine.Cores, kernel.String(), m.Machine.Filesystem)
 	}
-	program := func(m *results.Manifest) string {
+	of := func(m *results.Manifest) settingList {
 		v := m.Versions
-		return strings.TrimSpace(fmt.Sprintf("nines %s %.12s, %s", v.Nines, v.Revision, v.Go))
+		binary := strings.TrimSpace(fmt.Sprintf("nines %s %.12s, %s", v.Nines, v.Revision, v.Go))
+		return settingList{{"machines", []string{machine(m)}}, {"binaries", []string{binary}}}
 	}
-	differ("machines", machine(a), machine(b))
-	differ("binaries", program(a), program(b))
-	return out
+	return differences(of(a), of(b))
 }

@@ -16,6 +16,13 @@ func trialWithSettings(system string, fields ...results.Variable) *Trial {
 	return &t
 }
 
+func notesOn(a, b *Trial) (notes []string) {
+	for _, d := range settingDifferences(a, b) {
+		notes = append(notes, new(Comparison).describe(d, ","))
+	}
+	return notes
+}
+
 func TestSettingDifferencesAreListed(t *testing.T) {
 	messages := golden.Open(t)
 	base := []results.Variable{{Name: "name", Value: "a"}, {Name: "seed", Value: "1"}, {Name: "links", Value: "lan"}, {Name: "disk.sync", Value: "0s"},
@@ -41,7 +48,7 @@ func TestSettingDifferencesAreListed(t *testing.T) {
 		{"faults[1]", "kill(n1)", "faults kill(any) kill(n1)"},
 		{"faults[2]", "kill(n1)", "faults 2 kill(n1)"},
 	} {
-		got := settingDifferences(trialWithSettings("s", base...), trialWithSettings("s", with(c.name, c.value)...))
+		got := notesOn(trialWithSettings("s", base...), trialWithSettings("s", with(c.name, c.value)...))
 		if len(got) != min(1, len(c.values)) {
 			t.Errorf("%s=%s: %q", c.name, c.value, got)
 		}
@@ -64,7 +71,7 @@ func TestSettingsOfSystems(t *testing.T) {
 		{with("raft", "hashiraft", "false"), []string{"Different system: etcdraft in A, hashiraft in B"}},
 		{with("other", "hashiraft", "false"), nil},
 	} {
-		if got := settingDifferences(with("raft", "etcdraft", "true"), c.b); !slices.Equal(got, c.want) {
+		if got := notesOn(with("raft", "etcdraft", "true"), c.b); !slices.Equal(got, c.want) {
 			t.Errorf("%+v: %q, want %q", c.b.Summary.Facts, got, c.want)
 		}
 	}

@@ -53,6 +53,34 @@ func ComparisonPage(c *compare.Comparison, judged []compare.Judgement, a, b comp
 	return render.ComparisonPage(c, judged, a, b)
 }
 
+// SideBySideTitle is the title of a [SideBySide].
+const SideBySideTitle = "Runs side by side"
+
+// SideBySide is the report of separate runs, which is that of one run with all their trials.
+type SideBySide struct{ report *section.Report }
+
+// NewSideBySide prepares the report.
+func NewSideBySide(runs []compare.Run) SideBySide {
+	members, all := compare.Together(runs)
+	r := section.NewReport(results.Manifest{Name: SideBySideTitle}, all)
+	r.Runs = members
+	return SideBySide{r}
+}
+
+// Ending prints the summary.
+func (s SideBySide) Ending(w io.Writer, v View) error { return v.print(w, s.report.Summary()) }
+
+// Tables prints the main tables for a terminal of the given width.
+func (s SideBySide) Tables(w io.Writer, width int) error {
+	return Terminal(w, s.report.Summaries, Beside{}, width)
+}
+
+// Markdown returns the summary and the tables.
+func (s SideBySide) Markdown() ([]byte, error) { return render.RunMarkdown(s.report) }
+
+// Page returns the HTML page.
+func (s SideBySide) Page() ([]byte, error) { return render.RunPage(s.report, "") }
+
 // EndingKnees prints the summary of a saturation search.
 func EndingKnees(w io.Writer, r saturation.Report, summaries []analysis.Summary, v View) error {
 	return v.print(w, section.SearchSummary(r, view.Of(summaries)))

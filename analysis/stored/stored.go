@@ -29,13 +29,18 @@ type Run struct {
 
 // Open verifies the records of the run in dir, and summarizes its trials. It saves the summaries that it had to compute,
 // unless the directory cannot be written. A trial that is missing or damaged is a gap, and no error.
-func Open(ctx context.Context, dir string) (*Run, error) {
+func Open(ctx context.Context, dir string) (*Run, error) { return open(ctx, dir, false) }
+
+// Read is like [Open], but saves nothing.
+func Read(ctx context.Context, dir string) (*Run, error) { return open(ctx, dir, true) }
+
+func open(ctx context.Context, dir string, readOnly bool) (*Run, error) {
 	run, err := results.Open(dir)
 	if err != nil {
 		return nil, err
 	}
 	dirs := run.TrialDirs()
-	summaries, errs := summarizeAll(ctx, dirs)
+	summaries, errs := summarizeAll(ctx, dirs, readOnly)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}

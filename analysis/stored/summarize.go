@@ -22,11 +22,13 @@ import (
 const LongTrialGCPercent = 25
 
 // Summarize is [analysis.Trial], trading time for memory if the trial is long.
-func Summarize(dir string) (analysis.Summary, error) {
+func Summarize(dir string) (analysis.Summary, error) { return summarize(dir, false) }
+
+func summarize(dir string, readOnly bool) (analysis.Summary, error) {
 	if isLong(dir) {
 		defer debug.SetGCPercent(debug.SetGCPercent(LongTrialGCPercent))
 	}
-	return analysis.Trial(dir, analysis.Options{By: binaryID()})
+	return analysis.Trial(dir, analysis.Options{By: binaryID(), ReadOnly: readOnly})
 }
 
 // isLong reports whether a trial needs so much memory that it should be analysed alone.
@@ -61,7 +63,7 @@ const manyTrials = 200
 // summarizeAll analyses the trials, reusing summaries that this build wrote. It uses one worker for
 // every two CPUs, because each analysis is itself concurrent and holds its trial in memory. Long trials,
 // which take gigabytes, are analysed one at a time.
-func summarizeAll(ctx context.Context, dirs []string) ([]analysis.Summary, []error) {
+func summarizeAll(ctx context.Context, dirs []string, readOnly bool) ([]analysis.Summary, []error) {
 	all, errs := make([]analysis.Summary, len(dirs)), make([]error, len(dirs))
 	var (
 		working sync.WaitGroup
@@ -83,7 +85,7 @@ func summarizeAll(ctx context.Context, dirs []string) ([]analysis.Summary, []err
 			defer alone.Unlock()
 		}
 		if ctx.Err() == nil {
-			all[i], errs[i] = Summarize(dirs[i])
+			all[i], errs[i] = summarize(dirs[i], readOnly)
 		}
 	}
 	for range min(max(2, runtime.GOMAXPROCS(0)/2), len(dirs)) {

@@ -196,7 +196,7 @@ func LetterNotes(t *view.FaultTable) []string {
 func significance(t *view.FaultTable) []string {
 	few := slices.ContainsFunc(Cells(t), func(c view.FaultCell) bool { return c.Outage.Present() && c.Injections < t.Needed })
 	switch {
-	case len(t.Columns) < 2:
+	case len(t.Columns) < 2 || t.Unranked:
 		return nil
 	case few:
 		return []string{fmt.Sprintf("It can take %d injections per cell to show a significant difference.", t.Needed)}

@@ -127,6 +127,9 @@ func settings(s *view.System) (text string) {
 	for _, v := range s.Variant() {
 		text += ", " + v.Name + "=" + v.Value
 	}
+	if s.Peers() != "" {
+		text += ", in " + s.Peers()
+	}
 	return text
 }
 

@@ -25,7 +25,7 @@ func ComparisonPage(c *compare.Comparison, judged []compare.Judgement, a, b comp
 	p.First.Changes, p.Details = p.changePanels(c), p.tables(section.ComparisonTables(c, judged)...)
 	var sides map[string]side
 	if b.Dir != "" {
-		p.Title, p.Lead = oneLine(fmt.Sprintf("%s (B) against %s (A)", b.Dir, a.Dir)), p.tables(section.Differences(a, b))
+		p.Title, p.Lead = oneLine(fmt.Sprintf("%s (B) against %s (A)", b.Dir, a.Dir)), p.tables(section.Differences(c))
 		p.First.Table = takeTable(&p.Lead, false)
 		for i := range p.First.Conditions {
 			p.First.Conditions[i].Label += " of A"

@@ -43,7 +43,7 @@ type logLine struct {
 // readLogs merges logs, faults and leader changes around the outages of a run. If there are too
 // many outages, it takes the longest of each trial first.
 func readLogs(dir string, summaries []analysis.Summary) map[*analysis.Summary]trialLogs {
-	if dir == "" {
+	if dir == "" && (len(summaries) == 0 || summaries[0].Source.Dir == "") {
 		return nil
 	}
 	type candidate struct {
@@ -85,7 +85,7 @@ func readLogs(dir string, summaries []analysis.Summary) map[*analysis.Summary]tr
 }
 
 func logDirectory(t *analysis.Summary) string {
-	return results.TrialsDir + "/" + t.Facts.Trial + "/" + results.NodesDir + "/"
+	return filepath.ToSlash(t.Dir("")) + "/" + results.NodesDir + "/"
 }
 
 func readTrialLogs(dir string, t *analysis.Summary, outages []outage, lines int) (l trialLogs) {
@@ -98,7 +98,7 @@ func readTrialLogs(dir string, t *analysis.Summary, outages []outage, lines int)
 		from := time.Duration(float64(o.Start) * float64(time.Millisecond))
 		periods = append(periods, loggedOutage{From: from, To: from + time.Duration(float64(o.Length)*float64(time.Millisecond))})
 	}
-	excerpts, err := readNodeLogs(filepath.Join(dir, results.TrialsDir, t.Facts.Trial), t.Facts.Started, periods, lines)
+	excerpts, err := readNodeLogs(t.Dir(dir), t.Facts.Started, periods, lines)
 	if err != nil { // not fatal: the rest of the report does not need the logs
 		return trialLogs{Note: "The records and logs of this trial could not be read, so its outages have no timeline."}
 	}

@@ -143,7 +143,7 @@ func subtitle(r *section.Report) string {
 func RunPage(r *section.Report, dir string) ([]byte, error) {
 	parts, all := r.Parts(section.Page), r.Summaries
 	p := leadPage(r, parts)
-	p.Years, p.Environment, p.Libraries = r.YearMessages(), section.Environment(r.Manifest), p.tables(section.Libraries(r.Manifest.Versions))
+	p.Years, p.Environment, p.Libraries = r.YearMessages(), r.Environment(), p.tables(section.Libraries(r.Manifest.Versions))
 	p.Command, p.Scenario = r.Manifest.CommandLine(), r.Manifest.Scenario
 	systems, steps := plot.Systems(all), plot.Steps(all)
 	few := len(systems) <= plot.ManySystems // with more systems, the per-system charts are omitted

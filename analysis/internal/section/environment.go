@@ -53,8 +53,22 @@ func Version(v results.Versions) string {
 	return s
 }
 
-// Environment describes when and where a run was made.
-func Environment(m results.Manifest) []Fact {
+// Environment describes when and where the run was made, or each of several.
+func (r *Report) Environment() (all []Fact) {
+	if r.Runs == nil {
+		return environment(r.Manifest)
+	}
+	for _, run := range r.Runs {
+		own := environment(run.Manifest)
+		own.add("command", run.Manifest.CommandLine())
+		for _, f := range own {
+			all = append(all, Fact{run.Name + ": " + f.Name, f.Value})
+		}
+	}
+	return all
+}
+
+func environment(m results.Manifest) facts {
 	all := facts{{"seed", fmt.Sprint(m.Seed)}}
 	if !m.Started.IsZero() {
 		all.add("started", m.Started.UTC().Format(Timestamp))
@@ -104,42 +118,12 @@ func Libraries(v results.Versions) Table {
 }
 
 // Differences lists where the scenarios, machines and versions of two runs differ.
-func Differences(a, b compare.Run) Table {
-	var rows [][3]string
-	diff := func(x, y []Fact) {
-		valueIn := func(all []Fact, name string) string {
-			if at := slices.IndexFunc(all, func(f Fact) bool { return f.Name == name }); at >= 0 {
-				return all[at].Value
-			}
-			return "not set"
-		}
-		for _, f := range slices.Concat(x, y) {
-			if row := [3]string{f.Name, valueIn(x, f.Name), valueIn(y, f.Name)}; row[1] != row[2] {
-				rows = appendNew(rows, row)
-			}
-		}
-	}
-	settings := func(t *compare.Trial) (all facts) {
-		for _, v := range t.Settings {
-			all.add(v.Name, v.Value)
-		}
-		all.add("version of "+t.Summary.Facts.Adapter, t.Summary.Facts.Settings["version"])
-		return all
-	}
-	for i := range a.Trials {
-		if at := slices.IndexFunc(b.Trials, func(t compare.Trial) bool { return t.Summary.Facts.System == a.Trials[i].Summary.Facts.System }); at >= 0 {
-			diff(settings(&a.Trials[i]), settings(&b.Trials[at]))
-		}
-	}
-	environment := func(m results.Manifest) []Fact {
-		return append(Machine(m.Machine), Fact{"nines", Version(m.Versions)}, Fact{"Go", m.Versions.Go})
-	}
-	diff(environment(a.Manifest), environment(b.Manifest))
+func Differences(c *compare.Comparison) Table {
 	t := newTable("What differs between the runs", 1, nameColumn("setting"), proseColumn("A"), proseColumn("B"))
-	for _, r := range rows {
-		t.add(text(r[0]), text(r[1]), text(r[2]))
+	for _, d := range c.Differences {
+		t.add(text(d[0]), text(d[1]), text(d[2]))
 	}
-	if len(rows) == 0 {
+	if len(t.Rows) == 0 {
 		t.add(text("nothing"), Cell{}, Cell{})
 	}
 	return t

@@ -16,49 +16,6 @@ func byBase(run *view.Run) []*view.System {
 	return view.Group(run.Trials, view.BaseName)
 }
 
-// setup says what was measured: each system with its version and size, and the load.
-func setup(run *view.Run) []Message {
-	first := &run.Trials[0].Facts
-	if e := first.Elsewhere; e != nil {
-		if e.Log != nil {
-			return []Message{{Label: "Request log", Text: fmt.Sprintf("%s (%s), %s in %s", e.File, e.Format, humanize.Count(int(run.Trials[0].Counts.Due), "request"), duration(first.Duration))}}
-		}
-		s := e.File + ", " + humanize.Count(int(run.Trials[0].Counts.Due), "operation")
-		if !e.Untimed {
-			s += " in " + duration(first.Duration)
-		}
-		return []Message{{Label: "History", Text: s}}
-	}
-	systems := byBase(run)
-	var sizes []string
-	names := map[string][]string{}
-	for _, s := range systems {
-		size := clusterSize(s)
-		sizes, names[size] = appendNew(sizes, size), append(names[size], product(s))
-	}
-	var groups []string
-	for _, size := range sizes {
-		groups = append(groups, strings.Join(names[size], ", ")+size)
-	}
-	label := "System"
-	if len(systems) > 1 {
-		label = "Systems"
-	}
-	return []Message{{Label: label, Text: strings.Join(append(groups, systemSettings(run)...), "; ")}, {Label: "Load", Text: offered(run)}}
-}
-
-// product is a system's label with the version of its product, if that is known.
-func product(s *view.System) string {
-	versions := s.Versions()
-	switch adapter := s.Facts().Adapter; {
-	case len(versions) == 0:
-		return s.Name
-	case s.Name != adapter:
-		return fmt.Sprintf("%s = %s %s", s.Name, adapter, humanize.All(versions))
-	}
-	return s.Name + " " + humanize.All(versions)
-}
-
 func clusterSize(s *view.System) string {
 	least, most := len(s.Facts().Nodes), 0
 	for _, t := range s.Trials {
@@ -68,7 +25,7 @@ func clusterSize(s *view.System) string {
 	if results.KindOf(s.Facts()).OnExistingCluster() { // the cluster may have more nodes than were named
 		size = humanize.Counts(least, most, "endpoint")
 	}
-	return " (" + size + shardCount(s) + ")"
+	return size + shardCount(s)
 }
 
 // offered describes the load, and says so where it differs between trials.

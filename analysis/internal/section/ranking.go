@@ -25,7 +25,9 @@ func competitors(run *view.Run) string {
 		s = "the other replicated systems"
 	}
 	var conditions []string
-	if len(run.Comparable()) > 1 {
+	if groups := run.Comparable(); len(groups) > 1 && groups[0][0].Peers() != "" {
+		conditions = append(conditions, "the same conditions")
+	} else if len(groups) > 1 {
 		conditions = append(conditions, "the same settings")
 	}
 	for _, t := range run.Trials {
@@ -95,7 +97,7 @@ func moreTrials(run *view.Run) string {
 	if repeatsOf(run) >= advised {
 		return ""
 	}
-	return fmt.Sprintf(" Use --repeat %d to compare systems.", advised)
+	return fmt.Sprintf(" Use %s %d to compare systems.", runFlag(run.Trials, "--repeat"), advised)
 }
 
 // tooFewTrials says why no difference between the systems of a run could have been significant.

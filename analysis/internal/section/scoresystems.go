@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"nines/analysis/internal/view"
-	"nines/internal/humanize"
 	"nines/results"
 )
 
@@ -45,35 +44,4 @@ func (k scoreKind) titled(tables []Table) []Table {
 		}
 	}
 	return tables
-}
-
-// systemSettings names the systems of a run that have changed settings, or lack those that a scorecard gives them.
-func systemSettings(run *view.Run) (clauses []string) {
-	for _, s := range byBase(run) {
-		f := s.Facts()
-		settings := notableSettings(f)
-		for _, t := range s.Trials { // what a matrix varies is in the labels
-			settings = keepCommon(settings, notableSettings(&t.Facts))
-		}
-		// A label of its own already tells a system from the default one. A server's settings include paths and addresses.
-		if len(settings) > 0 && s.Name == f.Adapter && f.Implementation.Origin != "" {
-			clauses = append(clauses, s.Name+" with "+humanize.All(settings))
-		}
-	}
-	return clauses
-}
-
-// notableSettings returns a trial's values of the settings that differ from the defaults, or from those in a scorecard.
-func notableSettings(f *results.Facts) []string {
-	all := view.ChangedSettings(f)
-	opposite := map[string]string{"false": "true", "true": "false"} // an optional setting has no recorded value
-	for _, lacked := range f.Implementation.Lacks {
-		name, inScorecard, _ := strings.Cut(lacked, "=")
-		all = appendNew(all, name+"="+cmp.Or(f.Settings[name], opposite[inScorecard], "default"))
-	}
-	return all
-}
-
-func keepCommon(own, other []string) []string {
-	return slices.DeleteFunc(own, func(s string) bool { return !slices.Contains(other, s) })
 }

@@ -15,6 +15,7 @@ import (
 	"sync"
 
 	"nines/analysis"
+	"nines/analysis/compare"
 	"nines/analysis/episodes"
 	"nines/analysis/internal/view"
 	"nines/analysis/project"
@@ -157,6 +158,7 @@ type Report struct {
 	// Episodes analyzes the episodes of all trials on its first call, which takes long for a large run.
 	Episodes func() episodes.Set
 
+	Runs       []compare.Member    // set if the trials come from separate runs
 	Thresholds []results.Threshold // as the command that made the run evaluated them
 
 	Years    []*project.Projection // yearly downtime projections, using the built-in fault rates

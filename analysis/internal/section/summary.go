@@ -24,7 +24,7 @@ const (
 func (r *Report) Summary() Summary {
 	s := r.summary()
 	s.Headline = slices.Concat(Incomplete(r.Manifest.Incomplete()), s.Headline, RunWarnings(results.MachineWarnings(r.All.Facts())))
-	return s
+	return r.withRuns(s)
 }
 
 // Incomplete formats what results lack, such as [results.Manifest.Incomplete], for a headline.

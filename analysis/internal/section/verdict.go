@@ -57,6 +57,8 @@ func (r *Report) mainResult(show func(view.Value) string) string {
 	switch {
 	case slices.ContainsFunc(r.All.Trials, violated): // that is the result, and performance must not be compared
 		return ""
+	case !r.sameConditions(): // the lowest and the highest value would read as a ranking
+		return ""
 	case r.Search != nil:
 		return kneeResult(r.Search, show)
 	case len(r.answers()) > 0:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -96,7 +97,7 @@ func (r *Report) violation(s *analysis.Summary, c *analysis.Check) Violation {
 		add("Guarantees", g.Source)
 	}
 	if f.Guarantees.Source != "" && results.KindOf(f).StartedCluster() {
-		add("Configuration and logs", "config/ and nodes/ in "+results.TrialsDir+"/"+f.Trial)
+		add("Configuration and logs", "config/ and nodes/ in "+filepath.ToSlash(s.Dir("")))
 	}
 	if len(r.Manifest.Command) > 0 {
 		add("Repeat with", r.Manifest.CommandLine())

@@ -88,7 +88,7 @@ func finding(run *view.Run, f view.Finding, tables []Table) Message {
 }
 
 func virtualTimeNote(trials []*analysis.Summary) Message {
-	return Message{Label: "Note", Text: "Latency is simulated, in virtual time. Use --time real to measure it.",
+	return Message{Label: "Note", Text: "Latency is simulated, in virtual time. Use " + runFlag(trials, "--time real") + " to measure it.",
 		Detail: trialsOf(trials) + " ran in virtual time, in which " + cpuTimeOf(trials) + "."}
 }
 
@@ -260,7 +260,7 @@ func samplingNote(run *view.Run) []Message {
 	if len(run.Systems) > 1 && len(run.Winners()) == 0 {
 		text = "Differences may be chance."
 	}
-	m := Message{Label: "Note", Text: text + " Use --repeat 10 for confidence intervals.", Detail: fmt.Sprintf("The run has only %s %s.", humanize.Count(most, noun), per)}
+	m := Message{Label: "Note", Text: text + " Use " + runFlag(run.Trials, "--repeat") + " 10 for confidence intervals.", Detail: fmt.Sprintf("The run has only %s %s.", humanize.Count(most, noun), per)}
 	if len(run.Systems) == 1 { // no comparison can mislead
 		m.Text, m.Detail = "", m.Full()
 	}

@@ -78,7 +78,7 @@ func (t *FaultTable) compared(row int) (columns []int) {
 			field = append(field, Winner{System: NewSystem("", c.Trials), Metric: t.Metric, Fault: t.Rows[row].Fault})
 		}
 	}
-	if leadersDiffer(field) {
+	if leadersDiffer(field) || t.Unranked {
 		return nil
 	}
 	return columns

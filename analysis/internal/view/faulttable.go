@@ -20,6 +20,8 @@ type FaultTable struct {
 	Metric metric.ID
 	// Needed is the number of injections per cell with which any clear difference is significant.
 	Needed int
+	// Unranked is set if the columns come from runs with different conditions.
+	Unranked bool
 	// Mismatches are the footnotes of the rows that are known to differ from real servers.
 	Mismatches []string
 }
@@ -90,6 +92,7 @@ func NewFaultTable(columns []FaultColumn) *FaultTable {
 		all = append(all, c.Trials...)
 	}
 	t := &FaultTable{Columns: columns, Metric: sloMetric(all)}
+	t.Unranked = slices.ContainsFunc(all, func(s *analysis.Summary) bool { return s.Source.Peers != all[0].Source.Peers })
 	sizes := variedSizes(columns)
 	var setups []Setup
 	for _, trial := range all {

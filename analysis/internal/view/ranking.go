@@ -202,10 +202,12 @@ func competing(systems []*System) []*System {
 	return systems
 }
 
-// Comparable groups the systems that have the same matrix settings.
+// Comparable groups the systems that have the same matrix settings and, if they come from several runs, the same conditions.
 func (r *Run) Comparable() (groups [][]*System) {
 	for _, s := range r.Systems {
-		at := slices.IndexFunc(groups, func(g []*System) bool { return slices.Equal(g[0].Variant(), s.Variant()) })
+		at := slices.IndexFunc(groups, func(g []*System) bool {
+			return slices.Equal(g[0].Variant(), s.Variant()) && g[0].Peers() == s.Peers()
+		})
 		if at < 0 {
 			at, groups = len(groups), append(groups, nil)
 		}

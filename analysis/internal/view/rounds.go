@@ -11,10 +11,10 @@ import (
 )
 
 // Rounds compares the throughput of systems with the same settings, repeat by repeat. It returns nil unless
-// the repeats are interleaved rounds: closed loops in real time, without faults, that had the machine to themselves.
+// the repeats are interleaved rounds: closed loops of one run in real time, without faults, that had the machine to themselves.
 func (r *Run) Rounds(systems []*System) *rounds.Comparison {
 	unsuited := func(f *results.Facts) bool { return f.Arrivals != "closed" || f.Virtual || f.Shared != nil }
-	if len(systems) < 2 || r.Purpose != Measurement || len(r.Faults) > 0 || r.Any(unsuited) {
+	if len(systems) < 2 || systems[0].Peers() != "" || r.Purpose != Measurement || len(r.Faults) > 0 || r.Any(unsuited) {
 		return nil
 	}
 	var all []rounds.Series

@@ -209,6 +209,9 @@ func NewSystem(name string, trials []*analysis.Summary) *System {
 // Facts are the facts of the system's first trial.
 func (s *System) Facts() *results.Facts { return &s.Trials[0].Facts }
 
+// Peers is that of the [analysis.Source] of the system's trials.
+func (s *System) Peers() string { return s.Trials[0].Source.Peers }
+
 // Versions lists the versions of the system's product that its trials recorded.
 func (s *System) Versions() (all []string) {
 	for _, t := range s.Trials {

@@ -2,6 +2,7 @@
 package compare
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,45 +22,44 @@ import (
 	"nines/results"
 )
 
-// A Request holds the arguments of nines compare, whose help describes them.
-type Request struct {
-	A, B, By, Against      string
-	Metric                 []string
-	JSON, Tables, Markdown bool
-	Out                    string
-	Checks                 *thresholdreport.Checks
-	Figure                 figure.Flags
-}
-
-// Run compares the runs, prints the result, and evaluates the thresholds.
-func (c *Request) Run(ctx context.Context, t console.Terminal) error {
+// run compares the runs, prints the result, and evaluates the thresholds.
+func (c *Command) run(ctx context.Context, t console.Terminal, checks *thresholdreport.Checks) error {
 	chosen, err := c.metrics()
-	if err != nil {
+	if err = cmp.Or(err, c.checkFlags()); err != nil {
 		return exit.BadInput(err)
 	}
-	if c.B == "" {
-		if err := c.Checks.RefuseBaseline(); err != nil {
+	if len(c.Dirs) == 1 {
+		if err := checks.RefuseBaseline(); err != nil {
 			return err
 		}
 	}
-	result, sides, err := c.compare(ctx, chosen)
+	runs, err := c.read(ctx)
+	if err != nil {
+		return exit.BadInput(err)
+	}
+	if c.SideBySide || len(runs) > 2 {
+		return c.sideBySide(t, runs)
+	}
+	var sides [2]compare.Run // with --by system, the second is the zero value
+	var result compare.Comparison
+	if copy(sides[:], runs) == 1 {
+		result, err = chosen.BySystem(sides[0], c.Against)
+	} else if result, err = chosen.Runs(sides[0], sides[1]); errors.Is(err, compare.ErrNoPair) && !c.needsPairs() {
+		return c.sideBySide(t, runs)
+	}
 	if err != nil {
 		return exit.BadInput(err)
 	}
 	var judged []compare.Judgement
-	later := &sides[1]
-	if c.B == "" {
-		later = &sides[0]
-	}
-	for _, r := range c.Checks.EvaluateCompared(later, &sides[0]) {
+	for _, r := range checks.EvaluateCompared(&runs[len(runs)-1], &sides[0]) {
 		judged = append(judged, compare.JudgementOf(r.WithWarnings()))
 	}
-	gates := c.Checks.AgainstBaseline() // they can compare the runs even if noise made every trial invalid
+	gates := checks.AgainstBaseline() // they can compare the runs even if noise made every trial invalid
 	for _, gate := range gates {
 		result.Adopt(gate)
 	}
 	charts := func() ([]plot.Chart, error) { return report.ComparisonCharts(&result, sides[0], sides[1]), nil }
-	if err := c.Figure.Draw(t.Err, false, charts); err != nil {
+	if err := c.Draw(t.Err, false, charts); err != nil {
 		return err
 	}
 	if err := c.write(&result, judged, sides); err != nil {
@@ -80,7 +80,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 }
 
 // metrics returns the metrics that --metric selects.
-func (c *Request) metrics() (compare.Chosen, error) {
+func (c *Command) metrics() (compare.Chosen, error) {
 	if c.Metric == nil {
 		return compare.Usual(), nil
 	}
@@ -100,46 +100,51 @@ func (c *Request) metrics() (compare.Chosen, error) {
 	return chosen, errors.Join(errs...)
 }
 
-// compare reads and compares the runs, and also returns them. With --by system, sides[1] is the zero
-// value.
-func (c *Request) compare(ctx context.Context, chosen compare.Chosen) (result compare.Comparison, sides [2]compare.Run, err error) {
-	switch {
-	case c.B == "" && c.By == "":
-		return result, sides, errors.New("compare wants two results directories, or one with --by system (see: nines compare --help)")
-	case c.B != "" && c.By != "":
-		return result, sides, errors.New("compare wants two results directories or --by system, not both (see: nines compare --help)")
-	case c.Against != "" && c.By == "":
-		return result, sides, errors.New("--against is for --by system (see: nines compare --help)")
-	}
-	if sides[0], err = c.read(ctx, c.A); err != nil {
-		return result, sides, err
-	}
-	if c.B == "" {
-		result, err = chosen.BySystem(sides[0], c.Against)
-		return result, sides, err
-	}
-	if sides[1], err = c.read(ctx, c.B); err != nil {
-		return result, sides, err
-	}
-	result, err = chosen.Runs(sides[0], sides[1])
-	return result, sides, err
+// needsPairs reports whether a flag asks for the changes from a baseline, which runs side by side do not have.
+func (c *Command) needsPairs() bool {
+	return c.Threshold != nil || c.JUnit != "" || c.Metric != nil || c.JSON || c.Flags != figure.Flags{}
 }
 
-// read reads one side. An accepted partial view applies to the whole comparison, whose notes say what it covers.
-func (c *Request) read(ctx context.Context, dir string) (compare.Run, error) {
-	run, err := resultdir.ReadForComparison(ctx, dir)
-	for i := range run.Trials {
-		run.Trials[i].Summary.Facts.PartialViewAccepted = c.Checks.AcceptPartialView
+func (c *Command) checkFlags() error {
+	const help = " (see: nines compare --help)"
+	switch {
+	case len(c.Dirs) == 1 && (c.By == "" || c.SideBySide):
+		return errors.New("compare wants two or more results directories, or one with --by system" + help)
+	case len(c.Dirs) > 1 && c.By != "":
+		return errors.New("compare wants several results directories or --by system, not both" + help)
+	case c.Against != "" && c.By == "":
+		return errors.New("--against is for --by system" + help)
+	case (c.SideBySide || len(c.Dirs) > 2) && c.needsPairs():
+		return errors.New("runs side by side have no baseline, so --threshold, --junit, --metric, --json and --figure do not apply: use them on two runs, without --side-by-side")
 	}
-	return run, err
+	return nil
+}
+
+// read reads the runs. An accepted partial view applies to the whole comparison, whose notes say what it covers.
+func (c *Command) read(ctx context.Context) (runs []compare.Run, err error) {
+	for _, dir := range c.Dirs {
+		run, err := resultdir.ReadForComparison(ctx, dir)
+		if err != nil {
+			return nil, err
+		}
+		for i := range run.Trials {
+			run.Trials[i].Summary.Facts.PartialViewAccepted = c.AcceptPartialView
+		}
+		runs = append(runs, run)
+	}
+	return runs, nil
+}
+
+func (c *Command) writesMarkdown() bool {
+	return slices.Contains([]string{".md", ".markdown"}, strings.ToLower(filepath.Ext(c.Out)))
 }
 
 // write writes the file of --out, if that was given.
-func (c *Request) write(result *compare.Comparison, judged []compare.Judgement, sides [2]compare.Run) error {
+func (c *Command) write(result *compare.Comparison, judged []compare.Judgement, sides [2]compare.Run) error {
 	if c.Out == "" {
 		return nil
 	}
-	if ext := strings.ToLower(filepath.Ext(c.Out)); ext == ".md" || ext == ".markdown" {
+	if c.writesMarkdown() {
 		return results.WriteFile(c.Out, func(w io.Writer) error { return printMarkdown(w, result, judged) })
 	}
 	html, err := report.ComparisonPage(result, judged, sides[0], sides[1])
@@ -168,9 +173,13 @@ func printJSON(w io.Writer, result *compare.Comparison, judged []compare.Judgeme
 }
 
 // present prints the summary, preceded by all metrics if --tables was given.
-func (c *Request) present(w io.Writer, result *compare.Comparison, judged []compare.Judgement) error {
+func (c *Command) present(w io.Writer, result *compare.Comparison, judged []compare.Judgement) error {
 	if !c.Tables {
-		return report.EndingComparison(console.Styled(w), result, judged, console.ReportView(w, report.Place{Name: "Full tables", Path: "--tables"}))
+		more := []report.Place{{Name: "Full tables", Path: "--tables"}}
+		if len(c.Dirs) == 2 {
+			more = append(more, report.Place{Name: "Both runs on one page", Path: "--side-by-side"})
+		}
+		return report.EndingComparison(console.Styled(w), result, judged, console.ReportView(w, more...))
 	}
 	if err := report.Comparison(w, result, judged, console.Width(w)); err != nil {
 		return err

@@ -77,6 +77,9 @@ func MaskRecord(secrets *redact.Secrets, facts *results.Facts, faults []bench.In
 			facts.Settings[name] = strings.TrimPrefix(secrets.Args([]string{assignment + value})[0], assignment)
 		}
 	}
+	for name, value := range facts.Config {
+		facts.Config[name] = secrets.Text(value)
+	}
 	if facts.Interrupted != nil {
 		facts.Interrupted.Why = secrets.Message(facts.Interrupted.Why)
 		for i, fault := range facts.Interrupted.Missed {

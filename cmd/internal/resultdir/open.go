@@ -10,7 +10,11 @@ import (
 
 // Open is [stored.Open], with the errors of a command.
 func Open(ctx context.Context, dir string) (*stored.Run, error) {
-	run, err := exit.InterruptibleValue(ctx, func() (*stored.Run, error) { return stored.Open(ctx, dir) })
+	return openWith(ctx, dir, stored.Open)
+}
+
+func openWith(ctx context.Context, dir string, open func(context.Context, string) (*stored.Run, error)) (*stored.Run, error) {
+	run, err := exit.InterruptibleValue(ctx, func() (*stored.Run, error) { return open(ctx, dir) })
 	switch {
 	case ctx.Err() != nil:
 		return nil, exit.ErrInterrupted

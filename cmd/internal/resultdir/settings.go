@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/analysis/compare"
+	"nines/analysis/stored"
 	"nines/bench/run/assembly"
 	"nines/bench/scenario"
 	"nines/internal/humanize"
@@ -14,13 +15,13 @@ import (
 	"nines/results"
 )
 
-// ReadForComparison reads a run, with the effective scenario fields of each trial. If the run has no
+// ReadForComparison reads a run without changing it, with the effective scenario fields of each trial. If the run has no
 // scenario that this version can parse, the comparison uses only what the trials recorded.
 func ReadForComparison(ctx context.Context, dir string) (compare.Run, error) {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return compare.Run{}, fmt.Errorf("%s is a file: want a results directory. To make one from a history or a request log, run: nines analyze %s --out DIR", dir, humanize.ShellWord(dir))
 	}
-	run, err := Open(ctx, dir)
+	run, err := openWith(ctx, dir, stored.Read)
 	if err != nil {
 		return compare.Run{}, err
 	}
