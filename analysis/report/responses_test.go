@@ -65,6 +65,16 @@ func TestErrorsOfARunAreListedAsText(t *testing.T) {
 	}
 }
 
+func TestStoredErrorsAreGrouped(t *testing.T) {
+	all := slices.Clone(quickstart())
+	all[0].Facts.RequestErrors = map[string]int{"status 404": 6}
+	all[1].Facts.RequestErrors = map[string]int{"status 503: waited 1.1 s": 2, "status 503: waited 1.2 s": 3}
+	all[2].Facts.RequestErrors = map[string]int{"status 503: waited 1.3 s": 2}
+	markdown, _ := markdownAndPage(t, section.NewReport(manifest(), all))
+	mustSay(t, markdown, "7 × status 503: waited 1.2 s (or similar) (etcdraft and hashiraft)", "6 × status 404")
+	mustNotSay(t, markdown, "waited 1.1 s")
+}
+
 func TestHistograms(t *testing.T) {
 	printed := func(all ...analysis.Summary) string {
 		var b strings.Builder

@@ -1,18 +1,16 @@
 package section
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
-	"slices"
 
 	"nines/analysis"
 	"nines/analysis/internal/view"
+	"nines/internal/errorcount"
 )
 
 // failedConnections counts the probes over new connections that failed outside the outages.
 func failedConnections(t *analysis.Summary) []Message {
-	counts := t.Facts.ConnectionErrors
+	counts := errorcount.Grouped(t.Facts.ConnectionErrors)
 	if len(counts) == 0 {
 		return nil
 	}
@@ -20,7 +18,7 @@ func failedConnections(t *analysis.Summary) []Message {
 	for _, n := range counts {
 		failed += n
 	}
-	commonest := slices.MinFunc(slices.Sorted(maps.Keys(counts)), func(a, b string) int { return cmp.Compare(counts[b], counts[a]) })
+	commonest := errorcount.Example(append(errorcount.Ranked(counts), errorcount.Other)[0])
 	text := fmt.Sprintf("%d of %d new connections failed while established ones worked", failed, t.Facts.ConnectionProbes)
 	if len(counts) > 1 {
 		text += ", most often with"

@@ -21,7 +21,7 @@ const (
 	tableErrors   = 10
 )
 
-// errorsOf adds up the errors of some trials.
+// errorsOf adds up the errors of some trials by their kind.
 func errorsOf(trials []*analysis.Summary) (requests, probes map[string]int) {
 	requests = map[string]int{}
 	probes = map[string]int{}
@@ -33,7 +33,7 @@ func errorsOf(trials []*analysis.Summary) (requests, probes map[string]int) {
 			probes[text] += n
 		}
 	}
-	return requests, probes
+	return errorcount.Grouped(requests), errorcount.Grouped(probes)
 }
 
 // mostFrequent returns at most n errors, and the number of occurrences of all others.
@@ -61,9 +61,13 @@ func commonErrors(run *view.Run) []Message {
 	}
 	var parts []string
 	for _, text := range listed {
-		part := fmt.Sprintf("%d × %s", counts[text], text)
+		part := fmt.Sprintf("%d × %s", counts[text], errorcount.Example(text))
 		affected := slices.DeleteFunc(slices.Clone(run.Trials), func(t *analysis.Summary) bool {
-			return t.Facts.RequestErrors[text] == 0 && !(ofProbes && t.Facts.Errors[text] > 0)
+			own := t.Facts.RequestErrors
+			if ofProbes {
+				own = t.Facts.Errors
+			}
+			return !slices.ContainsFunc(errorcount.Ranked(own), func(other string) bool { return errorcount.Kind(other) == errorcount.Kind(text) })
 		})
 		if len(view.Group(affected, view.BaseName)) < len(byBase(run)) {
 			part += " (" + systemsOf(affected) + ")"
@@ -73,9 +77,8 @@ func commonErrors(run *view.Run) []Message {
 	if others > 0 {
 		parts = append(parts, fmt.Sprintf("%d × %s", others, errorcount.Other))
 	}
-	m := Message{Label: "Errors", Text: withFullStop(parts[0])}
+	m := Message{Label: "Most frequent error", Text: withFullStop(parts[0])}
 	if len(parts) > 1 {
-		m.Label = "Most frequent error"
 		m.Detail = withFullStop("Further errors: " + strings.Join(parts[1:], "; "))
 	}
 	if ofProbes && !run.EveryKind(results.TrialKind.OnlyProbesService) {
@@ -91,7 +94,7 @@ func errorTable(r *Report) Table {
 		add := func(sender string, counts map[string]int) {
 			listed, others := mostFrequent(counts, tableErrors)
 			for _, reason := range listed {
-				t.add(systemCell(s), text(sender), count(counts[reason]), text(reason))
+				t.add(systemCell(s), text(sender), count(counts[reason]), text(errorcount.Example(reason)))
 			}
 			if others > 0 {
 				t.add(systemCell(s), text(sender), count(others), text(errorcount.Other))
