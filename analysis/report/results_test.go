@@ -209,10 +209,30 @@ func TestErrorsWithoutDowntimeAreExplained(t *testing.T) {
 	golden.Open(t).Check(t, "note", strings.Join(explained(unchanged, everyOther), "\n"))
 }
 
+func TestChecksThatHeldAreNotCalledUnchecked(t *testing.T) {
+	all := slices.Clone(quickstart()[1:2])
+	all[0].Verdict = analysis.VerdictNA
+	all[0].Checks = []analysis.Check{{Name: "durable", Verdict: analysis.VerdictNA, Observed: analysis.VerdictOK, Waiver: "no fsync"}}
+	markdown, _ := markdownAndPage(t, section.NewReport(manifest(), all))
+	if got := resultOf(t, all, 0, "consistency"); got != "held" {
+		t.Errorf("the verdict is %q", got)
+	}
+	mustSay(t, markdown, "durability held without being guaranteed")
+	mustNotSay(t, markdown, "not checked")
+}
+
+func TestPassedSystemsShareALine(t *testing.T) {
+	all := slices.Clone(quickstart()[1:3])
+	all[1].Checks = slices.DeleteFunc(slices.Clone(all[1].Checks), func(c analysis.Check) bool { return c.Name == "linearizable" })
+	if text := summaryOf(t, all, View{}); strings.Count(text, "Consistency") != 1 || !strings.Contains(text, "Consistency: passed (durability, replica agreement).") {
+		t.Errorf("want one line with the checks that both systems passed:\n%s", text)
+	}
+}
+
 func TestVerdictDoesNotHideAllowedLosses(t *testing.T) {
 	all := quickstart()[1:3]
 	all[1].Checks = append(slices.Clone(all[1].Checks), analysis.Check{Name: "durable", Verdict: analysis.VerdictNA, Observed: analysis.VerdictIllegal, Keys: 3, Waiver: "no fsync"})
-	if clean, lossy := resultOf(t, all, 0, "consistency"), resultOf(t, all, 1, "consistency"); clean != "passed" || lossy != "passed, with data loss" {
+	if clean, lossy := resultOf(t, all, 0, "consistency"), resultOf(t, all, 1, "consistency"); clean != "passed" || lossy != "data loss" {
 		t.Errorf("the verdicts are %q and %q", clean, lossy)
 	}
 	if got := resultOf(t, runs["illegal"](), 2, "consistency"); got != "violated" {

@@ -134,7 +134,7 @@ func lostWrites(r *Report) Table {
 			}
 		}
 		if len(waivers) > 0 {
-			t.note(s.Name + " does not guarantee that acknowledged writes survive: " + withFullStop(waivers[0]))
+			t.note("A lost write is not a violation for " + s.Name + ": " + withFullStop(waivers[0]))
 		}
 	}
 	return t

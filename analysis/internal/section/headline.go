@@ -58,7 +58,8 @@ func offered(run *view.Run) string {
 }
 
 // consistency names, for each system, the properties that were checked and their results, and then
-// any loss of acknowledged writes. Systems that passed the same checks share a message.
+// any loss of acknowledged writes. Systems that passed share a short message, and the checks that only some of
+// their trials had are its detail.
 func consistency(run *view.Run) (all []Message) {
 	type outcome struct {
 		trials     []*analysis.Summary
@@ -86,21 +87,51 @@ func consistency(run *view.Run) (all []Message) {
 		o.trials = append(o.trials, s.Trials...)
 		o.properties = view.NewSystem("", o.trials).Properties()
 	}
+	label := func(trials []*analysis.Summary) string {
+		if len(trials) < len(run.Trials) || len(byBase(run)) > 1 && view.NewSystem("", trials).Verdict() != analysis.VerdictOK {
+			return "Consistency of " + systemsOf(trials)
+		}
+		return "Consistency"
+	}
+	var passed []*analysis.Summary
+	var details []string
+	partly := false
 	for _, o := range outcomes {
 		m := checked(o.properties, o.trials)
-		m.Label = "Consistency"
-		switch {
-		case len(outcomes) == 1 && m.Severity == view.Good: // a fragment like the setup's lines, so that it fits on one line
-			m.Text = strings.TrimSuffix(m.Text, ".")
-		case len(byBase(run)) > 1:
-			m.Label += " of " + systemsOf(o.trials)
+		if m.Label = label(o.trials); m.Severity != view.Good || !slices.ContainsFunc(o.properties, view.Property.Checked) {
+			all = append(all, m)
+			continue
 		}
-		all = append(all, m)
+		passed = append(passed, o.trials...)
+		details = append(details, systemsOf(o.trials)+": "+m.Text)
+		partly = partly || slices.ContainsFunc(o.properties, func(p view.Property) bool { return p.Passed < view.CountTrials(o.trials) })
+	}
+	if len(details) == 1 && !partly { // it would repeat the text
+		details = nil
+	}
+	if passed != nil {
+		all = append(all, Message{Severity: view.Good, Label: label(passed), Text: passedByAll(passed), Detail: strings.Join(details, " ")})
 	}
 	for _, s := range byBase(run) {
 		all = slices.Concat(all, dataLoss(s), observations(s), isolation(s))
 	}
 	return all
+}
+
+// passedByAll names the checks that every one of some trials has passed.
+func passedByAll(trials []*analysis.Summary) string {
+	var names []string
+	for _, p := range view.NewSystem("", trials).Properties() {
+		name := propertyName(p.Check, trials[0].Facts.Guarantees)
+		differs := func(t *analysis.Summary) bool { return propertyName(p.Check, t.Facts.Guarantees) != name }
+		if p.Passed == view.CountTrials(trials) && !slices.ContainsFunc(trials, differs) {
+			names = append(names, name)
+		}
+	}
+	if names == nil {
+		return "passed the checks that applied."
+	}
+	return "passed (" + strings.Join(names, ", ") + ")."
 }
 
 // checked describes the results of the consistency checks of some trials.
@@ -136,12 +167,6 @@ func checked(properties []view.Property, trials []*analysis.Summary) Message {
 	add(view.Failure, "VIOLATION: failed %s", func(p view.Property) int { return p.Violated })
 	add(view.Warning, "no result from %s, which is not a pass,", func(p view.Property) int { return p.Inconclusive - p.Unrecovered })
 	add(view.Failure, "did not pass %s", func(p view.Property) int { return p.Unrecovered })
-	add(view.Good, "passed %s", func(p view.Property) int {
-		if p.Violated+p.Inconclusive > 0 {
-			return 0
-		}
-		return p.Passed
-	})
 	var unchecked, waived, held []string
 	for _, p := range properties {
 		name := propertyName(p.Check, g)
@@ -158,6 +183,12 @@ func checked(properties []view.Property, trials []*analysis.Summary) Message {
 	if len(waived) > 0 {
 		clauses = append(clauses, humanize.All(waived)+" did not hold, but "+isOrAre(waived)+" not guaranteed here")
 	}
+	add(view.Good, "passed %s", func(p view.Property) int {
+		if p.Violated+p.Inconclusive > 0 {
+			return 0
+		}
+		return p.Passed
+	})
 	if len(held) > 0 {
 		clauses = append(clauses, humanize.All(held)+" held without being guaranteed")
 	}

@@ -162,27 +162,20 @@ func latencyOverview(run *view.Run, systems []*view.System) Table {
 	return t.pruned()
 }
 
-// consistencyCell is a system's verdict. It also names what went wrong within the system's guarantees, which
-// a bare pass would hide.
+// consistencyCell is a system's verdict. It says instead what was seen of a property that is not guaranteed, if a pass
+// would hide that, or if nothing else was checked.
 func consistencyCell(s *view.System) Cell {
-	c := verdictCell(s.Verdict())
-	if c.Severity != view.Info {
-		return c
-	}
-	anomalous := slices.ContainsFunc(s.Properties(), func(p view.Property) bool { return p.Anomalous > 0 })
-	var flaw string
+	c, properties := verdictCell(s.Verdict()), s.Properties()
 	switch {
+	case c.Severity != view.Info:
 	case len(provenLoss(s)) > 0:
-		flaw = "data loss"
-	case anomalous:
-		flaw = "anomalies"
-	default:
-		return c
+		return Cell{Text: "data loss", Severity: view.Warning}
+	case slices.ContainsFunc(properties, func(p view.Property) bool { return p.Anomalous > 0 }):
+		return Cell{Text: "anomalies", Severity: view.Warning}
+	case s.Verdict() == analysis.VerdictNA && slices.ContainsFunc(properties, func(p view.Property) bool { return p.Clean > 0 }):
+		return text("held")
 	}
-	if s.Verdict() == analysis.VerdictOK {
-		flaw = c.Text + ", with " + flaw
-	}
-	return Cell{Text: flaw, Severity: view.Warning}
+	return c
 }
 
 // keptUp is the fraction of the offered load from which throughput is said to equal it.

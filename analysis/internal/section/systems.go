@@ -175,7 +175,7 @@ func everyTrial(r *Report) Table {
 			name := trialCell(parts[0])
 			name.Text = wholeTrialName(parts[0])
 			trial := view.NewSystem(s.Name, parts)
-			t.addValues(trial, shown, name, verdictCell(trial.Verdict()), valid)
+			t.addValues(trial, shown, name, consistencyCell(trial), valid)
 		}
 	}
 	return t.pruned()

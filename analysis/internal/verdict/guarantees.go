@@ -50,6 +50,8 @@ func (t *trial) lossWaiver() string {
 		return turnedOff("durability")
 	case g.Survives == results.DurableNever && t.Kind().OnExistingCluster():
 		return "durability depends on the cluster's configuration, and the scenario does not declare guarantees.durability"
+	case g.Survives == results.DurableNever && g.Source == "": // nines knows nothing about this system's configuration
+		return "the system declares no guarantee of durability (guarantees.durability)"
 	case g.Survives == results.DurableNever:
 		reason = "its configuration lets it discard data"
 	case g.AsyncReplication && t.FailedOver():

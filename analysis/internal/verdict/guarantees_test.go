@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -96,6 +97,19 @@ func TestDeclaredReads(t *testing.T) {
 		s.Final(7, 70)
 		if got := checkNamed(t, analyze(s.Input), "linearizable"); got.Verdict != c.want || got.Reads == nil || *got.Reads != (ReadAnomalies{Stale: 1}) {
 			t.Errorf("%+v: %+v", c, got)
+		}
+	}
+}
+
+// Only the documentation of a product can say that its configuration discards data.
+func TestUndeclaredDurabilityBlamesNoConfiguration(t *testing.T) {
+	for source, want := range map[string]string{"": "declares no guarantee", "https://example.com/eviction": "its configuration"} {
+		s := recordtest.NewScript(results.Guarantees{Reads: "local", Survives: results.DurableNever})
+		s.Facts.Guarantees.Source = source
+		s.Write(1, 1, 7, 70)
+		s.Final(7, 70)
+		if got := checkNamed(t, analyze(s.Input), "durable").Waiver; !strings.Contains(got, want) {
+			t.Errorf("with the source %q, the waiver is %q, want %q", source, got, want)
 		}
 	}
 }
