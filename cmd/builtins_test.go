@@ -75,7 +75,9 @@ func TestBuiltinsDoNotWarnAboutThemselves(t *testing.T) {
 			var all []analysis.Summary
 			for _, p := range trials[:testenv.Seeds(1, len(trials))] {
 				s, _ := simulateTrial(t, p)
-				all = append(all, s)
+				if all = append(all, s); !s.Valid {
+					t.Error(s.NoEvidence())
+				}
 			}
 			if err := exit.OfTrials(all); err != nil {
 				t.Error(err)

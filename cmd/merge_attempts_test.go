@@ -59,8 +59,8 @@ func TestAttemptsAtASliceOfARun(t *testing.T) {
 		wantCode(t, exit.OK, "run", "s.yaml", "--slice", "1/1", "--out", out, "--threshold", "write_downtime < 4s")
 	}
 	wantCode(t, exit.OK, "run", "s.yaml", "--set", "faults[0].fault=kill(all)", "--out", "slow")
-	wantCode(t, exit.Invalid, "run", "s.yaml", "--rate", "10", "--out", "sparse")
-	const good, slow, invalid = "in/a/trials/raft-1", "slow/trials/raft-1", "sparse/trials/raft-1"
+	wantCode(t, exit.Invalid, "run", "s.yaml", "--set", "faults[0].at=0s", "--out", "early")
+	const good, slow, invalid = "in/a/trials/raft-1", "slow/trials/raft-1", "early/trials/raft-1"
 	const deleted = "deleted after it had finished"
 	replaceDir(t, "good", good)
 	for _, c := range []struct {

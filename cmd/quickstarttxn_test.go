@@ -39,6 +39,9 @@ func TestQuickstartTxnShowsTheDifference(t *testing.T) {
 			if got := s.Steady.Response.P50; got < w.p50 || got > w.p50+2 {
 				t.Errorf("seed %d: %s has a p50 of %v ms, want about %v", seed+1, s.Facts.System, got, w.p50)
 			}
+			if !s.Valid {
+				t.Errorf("seed %d: %s: %s", seed+1, s.Facts.System, s.NoEvidence())
+			}
 			// Clients of the dead node are refused. The other nodes abort, because its vote is missing.
 			if c := s.Counts; s.Facts.Shards == nil && (c.Refused == 0 || c.Aborted < c.Refused) || c.Aborted+c.Refused != c.Rejected {
 				t.Errorf("seed %d: %s: %+v", seed+1, s.Facts.System, c)

@@ -29,7 +29,7 @@ func runScenario(t *testing.T, text, trial string) (s analysis.Summary, dir, out
 func TestRestartsAnInvalidTrialOnce(t *testing.T) {
 	clitest.Slow(t)
 	const scenario = `{systems: [single], disk: {kind: memory}, warmup: 100ms, duration: 500ms, load: {rate: 1000},
-  faults: [{at: 200ms, for: 50ms, fault: kill(n1)}], restart_invalid: `
+  faults: [{at: 200ms, for: 50ms, fault: kill(n1)}], thresholds: [goodput_recovery < 1h], restart_invalid: `
 	for setting, restarts := range map[string]int{"on": 1, "off": 0} {
 		s, dir, _, progress, code := runScenario(t, scenario+setting+"}", "single-1")
 		// The line about a restart names the failed check, and so does the line with the outcome.

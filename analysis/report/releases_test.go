@@ -48,13 +48,13 @@ var corrected = map[string]string{
 	// although it served the reads between them.
 	"f96929b/servers": `healthy baseline.pass: true|redis-1/.*by_node\[0\]\.slo\.total_ms: 2200\.`,
 	// Each round of writes was an SLO outage of two shards that served reads.
-	"a8b8f981/transactions": `percolator-1/.*by_shard\.s[23]\.(out_)?slo\.total_ms: 0,`,
+	"a8b8f981/transactions": `percolator-1/.*by_shard\.s[23]\.(out_)?slo\.total_ms: 0,|` + fewRequests,
 	// A fault was called unharmed although it was active during the next fault's outage.
 	// The node that it stopped had its outage under the next fault.
 	"67eee934/search/broken-vote/allowed-no-progress/run": `episodes\[0\]\.outcome\.ending: out until healed, was unharmed|episodes\[[01]\]\.by_node\[3\]`,
 	// Requests of the workload succeeded within the outages.
 	"67eee934/broker":      `slo\.total_ms: 4957\.`,
-	"cb5e9d9f/fault-table": `availability: 0\.42584`,
+	"cb5e9d9f/fault-table": `availability: 0\.42584|` + fewRequests,
 	// A fault that made requests late was called unharmed.
 	"e8fe484f/scorecard/paxos/faults": lateRequests,
 	// The resolution included the error bounds of the outages. The rates were divided by the rounded period.
@@ -70,8 +70,12 @@ var corrected = map[string]string{
 		`gap_max_upper_ms: 0,|catch_up_upper_ms: 100,|redundancy\.after_healing_ms: <nil>, was 0$`,
 	// Only the lost writes of the probes were counted.
 	"f96929b/servers-data-loss": `lost_writes: 247, was 177|writes\.(lost: 247, was 177|acknowledged: 308, was 238)|` + sameLeader,
-	"ccfdddda/system-file":      sameLeader,
+	// A system file without guarantees was said to have a configuration that discards data.
+	"ccfdddda/system-file": sameLeader + `|durable\.waiver: the system declares no`,
 }
+
+// Too few requests for a p99 invalidated counts that are no percentiles.
+const fewRequests = `invalid_metrics has (leader_changes|in_doubt_txns): <nil>`
 
 // A leader that came back counted as a new one.
 const sameLeader = `detect_ms: <nil>`

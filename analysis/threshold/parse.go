@@ -9,6 +9,7 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/flaws"
 	"nines/analysis/internal/metric"
 	"nines/internal/humanize"
 	"nines/internal/suggest"
@@ -167,7 +168,7 @@ func perInjection(t *Term) bool {
 func findMetric(name string) (metric.Metric, error) {
 	switch id := metric.ID(name); id {
 	case verdict:
-		return metric.Metric{ID: id, Safety: true}, nil
+		return metric.Metric{ID: id, Safety: true, Group: flaws.Record}, nil
 	case outcome:
 		return metric.Metric{ID: id, Requires: metric.Probes}, nil
 	}

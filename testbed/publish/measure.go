@@ -82,7 +82,20 @@ func (b build) complete(p part, dir string) (code int, err error) {
 	default:
 		code, err = b.run(b.nines(), "run", slices.Concat(p.args, out))
 	}
+	if code == 0 && hasInvalidTrial(dir) { // all values are published, and not only those that decide the exit code
+		code = exitInvalid
+	}
 	return code, errors.Join(err, checkComplete(dir))
+}
+
+// hasInvalidTrial reports whether a trial of the run or the series in dir failed a validity check.
+func hasInvalidTrial(dir string) bool {
+	ofRun, _ := filepath.Glob(filepath.Join(dir, results.TrialsDir, "*", results.TrialSummaryFile))
+	ofSeries, _ := filepath.Glob(filepath.Join(dir, "*", results.TrialsDir, "*", results.TrialSummaryFile))
+	return slices.ContainsFunc(append(ofRun, ofSeries...), func(path string) bool {
+		var s struct{ Valid bool }
+		return readJSON(path, &s) != nil || !s.Valid
+	})
 }
 
 // runScorecard uses the binary that has every library.

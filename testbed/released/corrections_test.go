@@ -15,6 +15,12 @@ func corrections() []correction {
 	untilHealed := regexp.MustCompile(`downtime|outage|gap_|availability|goodput_recovery|first_write|^detect|in_doubt|locked_key`)
 	ofRequests := regexp.MustCompile(`latency_|_rate$|_ratio$`)
 	return []correction{
+		// A flaw that affected no threshold gave exit code 4.
+		func(c change) bool { return c.text == "" && c.was == "4" && c.is == "0" },
+		// Too few requests for a p99 invalidated metrics that are no percentiles.
+		func(c change) bool {
+			return c.was == string(inconclusive) && slices.Contains([]string{"leader_changes", "in_doubt_txns", "in_doubt_total_ms", "locked_key_seconds"}, c.metric)
+		},
 		// A replica that could not acknowledge counted as redundant, and a fault that set no replica back had a catch-up.
 		func(c change) bool {
 			return strings.HasPrefix(c.metric, "full_redundancy") || strings.HasPrefix(c.metric, "catch_up")

@@ -99,14 +99,32 @@ func Find(run *view.Run, id ID) *Sweep {
 	return all[slices.IndexFunc(all, func(k Kind) bool { return k.ID == id })].build(run)
 }
 
+// Leading returns the metrics with which the sweeps of a run lead its summary. The run may be a part of one, with a
+// single cell of a sweep.
+func Leading(run *view.Run) (all []metric.Metric) {
+	for _, k := range kinds(run) {
+		for _, m := range k.Measures {
+			if m.Shown&InSummary != 0 && slices.ContainsFunc(run.Cells, k.includes) {
+				all = append(all, m.Metric)
+			}
+		}
+	}
+	return all
+}
+
+func (k Kind) includes(cell *view.System) bool {
+	if view.Setting(cell.Facts(), k.settings...) == "" {
+		return false
+	}
+	_, ok := k.position(cell)
+	return ok
+}
+
 func (k Kind) build(run *view.Run) *Sweep {
 	var labels []string
 	members := map[string][]*view.System{}
 	for _, cell := range run.Cells {
-		if view.Setting(cell.Facts(), k.settings...) == "" {
-			continue
-		}
-		if _, ok := k.position(cell); ok {
+		if k.includes(cell) {
 			label := analysis.LabelWithout(cell.Facts(), k.settings...)
 			if members[label] == nil {
 				labels = append(labels, label)

@@ -12,10 +12,12 @@ import (
 func Affecting(f *results.Facts, gates []Gate, impacts []flaws.Impact, group flaws.MetricGroup, value float64) (checks []*Gate) {
 	for i := range gates {
 		g := &gates[i]
-		// A metric without a group errs on the side of a warning, unless that warning would invalidate it.
+		// A metric without a group errs on the side of a warning, unless that warning would invalidate it. It is
+		// no latency, so a flaw of those alone, such as too few requests, does not affect it.
 		ungrouped := group == flaws.All && !(g.Warn && WarningInvalidates(g.Name, f))
 		affects := func(x flaws.Impact) bool {
-			applies := x.Metrics == flaws.All || ungrouped || x.Metrics == group && flaws.Changes(&x, value)
+			applies := x.Metrics == flaws.All || ungrouped && !slices.Contains(flaws.LatencyGroups(), x.Metrics) ||
+				x.Metrics == group && flaws.Changes(&x, value)
 			return applies && slices.Contains(x.Checks, g.Name)
 		}
 		if failedOrWarned(g) && (!g.Scoped || slices.ContainsFunc(impacts, affects)) {

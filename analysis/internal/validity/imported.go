@@ -22,7 +22,7 @@ func (t *trial) checkImported(c *checklist, late *lateness) {
 	if !t.Kind().HasTimes() {
 		times = "The operations have no timestamps, so only the consistency verdict is meaningful."
 	}
-	c.add(gate("times", t.Kind().HasTimes(), times, "Record when each operation began and ended."), nil)
+	c.add(gate(GateTimes, t.Kind().HasTimes(), times, "Record when each operation began and ended."), nil)
 	sent, unsent := t.sent(s)
 	if sent.Do != "" {
 		sent.Saw = fmt.Sprintf("%d of %d requests were never sent.", s.Counts.Dropped, s.Counts.Due)
@@ -61,6 +61,9 @@ func (t *trial) checkImported(c *checklist, late *lateness) {
 	}
 	c.add(correct(s), nil)
 }
+
+// GateTimes is the check that a history has timestamps. The consistency verdict needs only the order.
+const GateTimes = "times"
 
 // GateEnd is the check that the test of a request log ended with the measured period. The metrics that it affects have
 // no bound on their worse side.

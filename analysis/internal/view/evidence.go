@@ -46,6 +46,9 @@ func CountsAgainst(trial *analysis.Summary) bool {
 // Status says how far the sample can be relied on.
 func (o Observation) Status() Status { return o.validity.Status }
 
+// Reasons are the validity checks that could have changed the sample.
+func (o Observation) Reasons() []Reason { return o.validity.Reasons }
+
 // counts reports whether an estimate includes the sample. Leaving one out must not hide damage, so lost
 // writes and the like always count, and so does an outage from which the system did not recover.
 func (o Observation) counts(m metric.Metric) bool {

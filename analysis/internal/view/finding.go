@@ -58,7 +58,7 @@ const (
 )
 
 // Findings lists what a reader of the given values must know, the most serious first. A failed
-// validity check is always listed, because it decides the exit code. A check that only warned is
+// validity check is always listed, because it can decide the exit code. A check that only warned is
 // listed if it is a reason in one of the values, or if it left an episode out.
 func (r *Run) Findings(shown []Value) []Finding {
 	var all findings

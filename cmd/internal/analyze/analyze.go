@@ -111,7 +111,7 @@ func (c *Request) Run(ctx context.Context, t console.Terminal) error {
 	for _, note := range notes {
 		fmt.Fprintln(t.Err, note)
 	}
-	return exit.OfTrials([]analysis.Summary{sum})
+	return exit.OfTrials([]analysis.Summary{sum}, c.Checks.Asked(c.Out)...)
 }
 
 // explain prints the first consistency violation with the operations around it.

@@ -57,7 +57,7 @@ func (*Command) Help() string {
 		) +
 		cmdline.ExitCodes(cmdline.Codes{
 			exit.Violation:   "A consistency violation or a breached threshold.",
-			exit.Invalid:     "The history failed a validity check, or the verdict or a threshold is inconclusive.",
+			exit.Invalid:     "A flaw of the history affects what was asked, or the verdict or a threshold is inconclusive.",
 			exit.Interrupted: cmdline.Interrupted,
 		})
 }

@@ -134,7 +134,7 @@ func TestExitCodeOfVerdict(t *testing.T) {
 		"absent afterwards":  {line(head, "1,n1,write,x,1,,ok,0,0,1", "1,n1,read,x,,nil,ok,2,2,3"), "", exit.Violation},
 		"stale transaction":  {stale, "", exit.Violation},
 		"likewise, in order": {stale, "serializable", exit.OK},
-		"no times":           {`{:process 0, :type :invoke, :f :write, :value 1} {:process 0, :type :ok, :f :write, :value 1}`, "", exit.Invalid},
+		"no times":           {`{:process 0, :type :invoke, :f :write, :value 1} {:process 0, :type :ok, :f :write, :value 1}`, "", exit.OK},
 	} {
 		got := analyzed(t, c.code, Request{History: tempFile(t, c.text), Check: c.check})
 		messages.Check(t, name, got["why_verdict"].(string))

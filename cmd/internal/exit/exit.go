@@ -21,7 +21,7 @@ const (
 	Breached    = 1 // a threshold was breached
 	Usage       = 2 // bad input, or an output path that cannot be written
 	Internal    = 3
-	Invalid     = 4 // a trial is invalid, or its verdict is unknown
+	Invalid     = 4 // a flaw affects what was asked, or a verdict is unknown
 	Interrupted = 130
 )
 

@@ -10,9 +10,10 @@ import (
 	"nines/results"
 )
 
-// OfTrials returns the exit status for the trials' verdicts and validity, or nil if all is well.
-func OfTrials(all []analysis.Summary) error {
-	code := OK
+// OfTrials returns the exit status for the trials' verdicts and validity, or nil if all is well. asked are the
+// thresholds of their run, which decide which flaws matter.
+func OfTrials(all []analysis.Summary, asked ...results.Threshold) error {
+	code, flaws := OK, threshold.FlawsOf(all, asked)
 	for _, r := range explore.Regressions(all) {
 		switch r.Status {
 		case threshold.Fail:
@@ -29,7 +30,7 @@ func OfTrials(all []analysis.Summary) error {
 		case s.Facts.Expect != "" && s.Valid:
 		case s.Verdict == analysis.VerdictIllegal:
 			return Status(Violation)
-		case !s.Valid || s.Verdict == analysis.VerdictUnknown:
+		case flaws.Spoil(&s) || s.Verdict == analysis.VerdictUnknown:
 			code = Invalid
 		}
 	}
@@ -41,14 +42,14 @@ func OfTrials(all []analysis.Summary) error {
 
 // OfRun is like [OfTrials], but judges a saturation search by whether its knees were confirmed. A run is
 // invalid if it has gaps, or was merged without a slice.
-func OfRun(run *results.Run, all []analysis.Summary) error {
+func OfRun(run *results.Run, all []analysis.Summary, asked ...results.Threshold) error {
 	m := run.Manifest()
 	if m.Gaps != nil || m.Merged != nil && m.Incomplete() != "" {
-		return Worse(OfTrials(all), Status(Invalid))
+		return Worse(OfTrials(all, asked...), Status(Invalid))
 	}
 	search := m.Search
 	if search == nil {
-		return OfTrials(all)
+		return OfTrials(all, asked...)
 	}
 	code := OK
 	for _, y := range saturation.Of(all, *search).Systems {

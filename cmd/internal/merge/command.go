@@ -57,7 +57,7 @@ func ExitCodes() string {
 	return cmdline.ExitCodes(cmdline.Codes{
 		exit.Violation:   "A consistency violation, a breached threshold or a finding, even if a slice is missing.",
 		exit.Usage:       "Invalid input, slices that do not belong together, or the output cannot be written.",
-		exit.Invalid:     "A missing or incomplete slice, an invalid trial, or an inconclusive verdict or threshold.",
+		exit.Invalid:     "A missing or incomplete slice, a flaw that affects what was asked, or an inconclusive verdict or threshold.",
 		exit.Interrupted: cmdline.Interrupted,
 	})
 }

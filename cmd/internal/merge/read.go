@@ -169,7 +169,7 @@ func (s *input) outcomeOf(ctx context.Context, name string, checks *thresholdrep
 		}
 	}
 	m := s.opened.Manifest()
-	return attempt.Of(all, len(all) == len(s.parts[name]), exit.OfTrials(all), checks.Breaches(s.run.Dir(), all)), m.Damage()
+	return attempt.Of(all, len(all) == len(s.parts[name]), exit.OfTrials(all, checks.Asked(s.run.Dir())...), checks.Breaches(s.run.Dir(), all)), m.Damage()
 }
 
 func planned(p assembly.Trial, from *input) trial {

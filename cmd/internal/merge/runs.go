@@ -124,7 +124,7 @@ func reportRun(ctx context.Context, t console.Terminal, r sliceset.Request, run 
 	if err := resultdir.Print(t.Out, r.Output, run, all, years); err != nil {
 		return err
 	}
-	return exit.OfRun(run, all)
+	return exit.OfRun(run, all, r.Checks.Asked(run.Dir())...)
 }
 
 func reportSeries(ctx context.Context, t console.Terminal, r sliceset.Request, dir string, runs []*results.Run) error {

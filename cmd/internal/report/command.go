@@ -31,7 +31,7 @@ func (*Command) Help() string {
 		cmdline.ExitCodes(cmdline.Codes{
 			exit.Violation:   "A consistency violation, or a negative control with the wrong verdict.",
 			exit.Usage:       "Invalid input, or the directory has no intact trial.",
-			exit.Invalid:     "A missing, damaged or invalid trial, an inconclusive verdict, or a search without a knee.",
+			exit.Invalid:     "A missing or damaged trial, a flaw that affects what was asked, an inconclusive verdict, or a search without a knee.",
 			exit.Interrupted: cmdline.Interrupted,
 		})
 }

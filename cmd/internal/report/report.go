@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/scorecard"
+	"nines/cmd/internal/thresholdreport"
 )
 
 // A request names the results to report again.
@@ -64,7 +65,7 @@ func rebuild(ctx context.Context, t console.Terminal, c request) error {
 			return err
 		}
 	}
-	return exit.OfRun(run, all)
+	return exit.OfRun(run, all, thresholdreport.Recorded(run.Dir())...)
 }
 
 // together rebuilds the reports of a series of runs.

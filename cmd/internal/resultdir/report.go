@@ -154,8 +154,8 @@ func allTables(w io.Writer, run *results.Run, all []analysis.Summary, years []*p
 
 // Conclude writes and prints the report of the trials that finished. If the run ended with an error
 // (failed), it returns that error with advice on how to continue. Otherwise it returns the exit status
-// of the results.
-func Conclude(ctx context.Context, t console.Terminal, o console.Mode, run *results.Run, all []analysis.Summary, failed error) error {
+// of the results, for a run with the thresholds in asked.
+func Conclude(ctx context.Context, t console.Terminal, o console.Mode, run *results.Run, all []analysis.Summary, failed error, asked ...results.Threshold) error {
 	switch {
 	case errors.Is(failed, exit.ErrInterrupted) && len(all) == 0:
 		return fmt.Errorf("%w (what was recorded is kept; %s)", failed, ResumeHint(run))
@@ -177,7 +177,7 @@ func Conclude(ctx context.Context, t console.Terminal, o console.Mode, run *resu
 	case ctx.Err() != nil:
 		return fmt.Errorf("%w, when all trials had finished: %s", exit.ErrInterrupted, run.Dir())
 	}
-	return exit.OfRun(run, all)
+	return exit.OfRun(run, all, asked...)
 }
 
 // Finish marks the run as ended if over is set, and writes the report of the finished trials.

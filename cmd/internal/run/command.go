@@ -84,7 +84,7 @@ func (*Command) Help() string {
 		) +
 		cmdline.ExitCodes(cmdline.Codes{
 			exit.Violation:   "A consistency violation, a breached threshold, or a negative control with the wrong verdict.",
-			exit.Invalid:     "An invalid trial, or an inconclusive verdict or threshold.",
+			exit.Invalid:     "A flaw that affects what was asked, or an inconclusive verdict or threshold.",
 			exit.Interrupted: cmdline.Interrupted,
 		})
 }

@@ -135,7 +135,7 @@ func (c *Request) alone(ctx context.Context, t console.Terminal, held *LockedRun
 	}
 	c.Checks.Evaluate(held.Run.Dir(), all)
 	c.Checks.Record(held.Run.Dir(), err == nil && ctx.Err() == nil && !resultdir.Interrupted(held.Run))
-	return resultdir.Conclude(ctx, t, c.Output, held.Run, all, err)
+	return resultdir.Conclude(ctx, t, c.Output, held.Run, all, err, c.Checks.Asked(held.Run.Dir())...)
 }
 
 // jobsOf returns the value of --jobs that applies to a run. resumed is nil for a new one.

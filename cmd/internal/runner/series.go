@@ -208,7 +208,7 @@ func (s *Series) one(ctx context.Context, m member, which string, show *console.
 // add notes the results of a run.
 func (s *Series) add(run *results.Run, all []analysis.Summary) {
 	m, name := run.Manifest(), filepath.Base(run.Dir())
-	s.status = exit.Worse(s.status, exit.OfRun(run, all))
+	s.status = exit.Worse(s.status, exit.OfRun(run, all, s.checks.Asked(run.Dir())...))
 	if why := m.Incomplete(); why != "" {
 		s.lacks = append(s.lacks, lack{name, why})
 	}

@@ -126,6 +126,9 @@ func outcomeOf(ctx context.Context, dir string, c *scorecard.Card, steps []stepI
 				return attempt.Outcome{}, fmt.Errorf("in %s/%s, %w", row.System, step.name, m.Damage())
 			}
 			all, status = append(all, trials...), exit.Worse(status, exit.OfRun(run, trials))
+			if run.Manifest().Search == nil && slices.ContainsFunc(trials, func(s analysis.Summary) bool { return !s.Valid }) {
+				status = exit.Worse(status, exit.Status(exit.Invalid)) // a scorecard asks for speed and downtime alike
+			}
 			finished = finished && run.Manifest().Ended != nil
 		case slices.Contains(row.Planned, step.name):
 			finished = false

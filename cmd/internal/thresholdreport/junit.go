@@ -85,13 +85,14 @@ func (c *Checks) junit(ended error, secrets *redact.Secrets) ([]byte, error) {
 		thresholds = append(thresholds, c.deferredCases()...)
 	}
 	for _, r := range c.runs {
+		flaws := threshold.FlawsOf(r.trials, c.askedOf(r))
 		for i := range r.trials {
 			s := &r.trials[i]
 			if s.Facts.Regression != nil { // one of the results covers it
 				continue
 			}
 			name := strings.TrimPrefix(r.name+": "+s.Facts.Trial, ": ")
-			consistency, validity = append(consistency, consistencyCase(name, s)), append(validity, c.validityCase(name, s))
+			consistency, validity = append(consistency, consistencyCase(name, s)), append(validity, c.validityCase(name, s, flaws))
 		}
 	}
 	all := testSuites{Name: c.Command}
@@ -158,22 +159,24 @@ func consistencyCase(trial string, s *analysis.Summary) testCase {
 	case s.Verdict == analysis.VerdictUnknown:
 		c.Error = newMessage(text)
 	default:
-		c.Skipped = newMessage("not checked: no consistency guarantee applies\n" + text)
+		c.Skipped = newMessage("no consistency guarantee applies\n" + text)
 	}
 	return c
 }
 
-func (c *Checks) validityCase(trial string, s *analysis.Summary) testCase {
+func (c *Checks) validityCase(trial string, s *analysis.Summary, flaws threshold.Flaws) testCase {
 	var failed, warned []string
 	if s.Facts.Failure != "" {
 		failed = append(failed, "the trial ended early: "+s.Facts.Failure)
 	}
-	for _, g := range s.Gates {
+	for i, g := range s.Gates {
 		line := strings.TrimSuffix(fmt.Sprintf("%s: %s; %s", results.CheckFlaw(g.Name), g.Saw, g.Do), "; ")
 		switch {
 		case g.Name == analysis.GateCorrect: // reported by the consistency test case
-		case !g.Pass:
+		case flaws[&s.Gates[i]], !g.Pass && c.Lenient:
 			failed = append(failed, line)
+		case !g.Pass:
+			warned = append(warned, "does not affect what was asked: "+line)
 		case g.Warn:
 			warned = append(warned, "warning: "+line)
 		}

@@ -56,6 +56,36 @@ func (r *run) add(t threshold.Threshold) {
 	}
 }
 
+// Asked returns the thresholds of the run in dir. One that has not been evaluated has not passed. Without checks, they
+// are those that the run has recorded.
+func (c *Checks) Asked(dir string) (all []results.Threshold) {
+	if c == nil {
+		return Recorded(dir)
+	}
+	for _, r := range c.runs {
+		if r.name == filepath.Base(dir) || len(c.runs) == 1 {
+			all = c.askedOf(r)
+		}
+	}
+	return all
+}
+
+func (c *Checks) askedOf(r *run) (all []results.Threshold) {
+	for _, t := range r.checks {
+		own := slices.DeleteFunc(slices.Clone(c.results), func(x Result) bool { return x.Run != r.name || x.Threshold != t.String() })
+		passed := len(own) > 0 && !slices.ContainsFunc(own, func(x Result) bool { return x.Status != threshold.Pass })
+		all = append(all, results.Threshold{Threshold: t.String(), Passed: passed})
+	}
+	return all
+}
+
+// Recorded returns what [Checks.Record] has saved in dir. An unreadable file is an error of the report.
+func Recorded(dir string) []results.Threshold {
+	var all results.Thresholds
+	_ = results.ReadJSON(filepath.Join(dir, results.ThresholdsFile), "list of thresholds", &all)
+	return all.Results
+}
+
 // Record saves the outcomes for the run in dir, where its report finds them. Call it after the run was evaluated.
 // No threshold passes unless the run has finished.
 func (c *Checks) Record(dir string, finished bool) {

@@ -67,7 +67,7 @@ func (*Command) Help() string {
 			exit.OK:          "Success, including a watch that was stopped with Ctrl-C.",
 			exit.Violation:   "A breached threshold or a consistency violation.",
 			exit.Usage:       "Invalid input, or the target refused nines or did not respond at the start (see --wait).",
-			exit.Invalid:     "An invalid measurement, an inconclusive verdict or threshold, or an early stop to protect the cluster's space.",
+			exit.Invalid:     "A flaw that affects what was asked, an inconclusive verdict or threshold, or an early stop to protect the cluster's space.",
 			exit.Interrupted: "Interrupted before the measurement began, or by a second Ctrl-C.",
 		})
 }

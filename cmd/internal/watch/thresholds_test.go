@@ -43,7 +43,7 @@ func wantVerdict(t *testing.T, s analysis.Summary, o thresholdreport.Options, li
 		}
 		all := []analysis.Summary{s}
 		checks.Evaluate("watch", all)
-		return exit.OfTrials(all)
+		return exit.OfTrials(all, checks.Asked("watch")...)
 	})
 	verdict, _, _ := strings.Cut(line, " ")
 	want := map[string]error{"FAIL": exit.Status(exit.Breached), "INCONCLUSIVE": exit.Status(exit.Invalid)}[verdict]

@@ -196,5 +196,5 @@ func (c *Request) conclude(ctx context.Context, t console.Terminal, v *session, 
 		fmt.Fprintf(t.Err, stopped, early.Why)
 		return exit.Worse(exit.Status(exit.Invalid), exit.OfTrials(all))
 	}
-	return exit.OfTrials(all)
+	return exit.OfTrials(all, c.Checks.Asked(run.Dir())...)
 }
