@@ -249,7 +249,7 @@ func (s *Instances) tryRequests(ctx context.Context, in *instance) error {
 // Instances returns the names of the application's instances, which faults can target.
 func (c *Cluster) Instances() []string { return c.world.Instances }
 
-// instance returns the node of the instance with a name, or nil. s may be nil.
+// instance returns the instance with a name, or nil. s may be nil.
 func (s *Instances) instance(name string) *instance {
 	if s != nil {
 		if i := slices.IndexFunc(s.all, func(in *instance) bool { return in.place.Name == name }); i >= 0 {
@@ -258,6 +258,8 @@ func (s *Instances) instance(name string) *instance {
 	}
 	return nil
 }
+
+func (n *node) isInstance() bool { return n.place.Within != nil }
 
 // instanceServer is the [Server] of the second cluster. Its only request is the health check of the load balancer.
 type instanceServer struct {

@@ -183,7 +183,7 @@ func (n *node) exitError() error {
 	if p.err != nil {
 		how = p.err.Error()
 	}
-	return fmt.Errorf("node %s did not start: %s: %s%s%s", n.place.Name, p.name, how, p.describe(), n.fullLogLine())
+	return fmt.Errorf("%s did not start: %s: %s%s%s", n.title(), p.name, how, p.describe(), n.fullLogLine())
 }
 
 // unresponsive returns the error for a node that did not come up in time.
@@ -210,7 +210,7 @@ func (n *node) startError(verb string, p launch, err error) error {
 	if hint := custom.Startup().Install; hint != "" && strings.Contains(err.Error(), "executable file not found") {
 		err = fmt.Errorf("%w: install it on the node's machine (%s)", err, hint)
 	}
-	return fmt.Errorf("%s node %s: %s: %w%s%s", verb, n.place.Name, p.argv[0], err, p.describe(), n.fullLogLine())
+	return fmt.Errorf("%s %s: %s: %w%s%s", verb, n.title(), p.argv[0], err, p.describe(), n.fullLogLine())
 }
 
 func (c *Cluster) isCustom() bool {
@@ -230,7 +230,19 @@ func (n *node) details() (text string) {
 	return text + n.fullLogLine()
 }
 
-func (n *node) fullLogLine() string { return "\n  " + strings.TrimPrefix(n.logHint(), "; ") }
+func (n *node) fullLogLine() string {
+	if n.isInstance() { // a run that refuses the application keeps no log
+		return ""
+	}
+	return "\n  " + strings.TrimPrefix(n.logHint(), "; ")
+}
+
+func (n *node) title() string {
+	if n.isInstance() {
+		return n.place.Name
+	}
+	return "node " + n.place.Name
+}
 
 // describe shows the command and its last output, as a suffix for an error.
 func (p launch) describe() string {

@@ -50,7 +50,7 @@ func headFields(s *Scenario, cat *Catalog) []field {
 	}, {
 		name: "application",
 		about: "Your HTTP service. It runs in front of each system, in the sandbox. The workload goes through it, while the probes " +
-			"go to the system. Faults can target it as `app` or `app1`.",
+			"go to the system. Faults can target it as `app` or `app1`. See [the guide](../guides/test-your-application.md).",
 		otherNames: "app service",
 		codec:      optional(&s.Application, applicationCodec),
 	}}
@@ -99,7 +99,7 @@ func trialFields(s *Scenario, cat *Catalog) []field {
 	}, {
 		name:  "probes",
 		about: "Requests sent to each node at a constant rate, to measure downtime.",
-		codec: section(probeFields(&s.Probes)...),
+		codec: section(probeFields(s)...),
 	}, {
 		name:       "faults",
 		about:      "The fault schedule.",
@@ -148,7 +148,8 @@ func evaluationFields(s *Scenario) []field {
 	}}
 }
 
-func probeFields(p *Probes) []field {
+func probeFields(s *Scenario) []field {
+	p := &s.Probes
 	return []field{{
 		name: "rate",
 		about: "Probe requests per node per second. 0 turns probes off. A system file can lower the default, and " +
@@ -158,8 +159,8 @@ func probeFields(p *Probes) []field {
 	}, {
 		name:      "once",
 		about:     "Write a new key with every probe, so that lost writes can be counted.",
-		codec:     unlessZero(&p.Once, onOff(&p.Once)),
-		byDefault: is(&p.Once, false),
+		codec:     unless(func() bool { return !p.Once && s.Application == nil }, onOff(&p.Once)),
+		byDefault: is(&p.Once, false).or("`on` with an application"),
 	}}
 }
 

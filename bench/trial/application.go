@@ -3,8 +3,10 @@ package trial
 import (
 	"context"
 	"slices"
+	"time"
 
 	"nines/bench"
+	"nines/internal/sleep"
 	"nines/results"
 	"nines/results/measure/shard"
 	"nines/workloads/readback"
@@ -29,17 +31,37 @@ func (t *trial) readThroughApplication(ctx context.Context, r readback.Reader) e
 	if err := r.Read(ctx); err != nil || !t.result.Facts.Application.Keyed {
 		return err
 	}
-	if err := t.application.Restart(ctx); err != nil {
+	if err := t.restartApplication(ctx); err != nil {
 		t.note(results.NoteReadBackError, err.Error())
 		return nil
 	}
-	t.Alive()
 	if r.Converged { // the instances may have written while they stopped
 		_, r.Converged = t.await(ctx, t.settled)
 	}
 	r.Sources = readback.Only(all, func(key uint64) bool { return !isProbe(key) })
 	r.Dialer, r.Clients = t.application, applicationReaders
 	return r.Read(ctx)
+}
+
+// restartApplication tries for the settle time, because an application may exit while its proxy has yet to find the leader.
+func (t *trial) restartApplication(ctx context.Context) error {
+	done := make(chan error)
+	go func() {
+		began := time.Now()
+		err := t.application.Restart(ctx)
+		for err != nil && time.Since(began) < t.Settle && sleep.For(ctx, time.Second) {
+			err = t.application.Restart(ctx)
+		}
+		done <- err
+	}()
+	for {
+		select {
+		case err := <-done:
+			return err
+		case <-time.After(time.Second):
+			t.Alive() // the application's timeout bounds this wait, so it is not a hang
+		}
+	}
 }
 
 // separateApplicationEvents moves the events of instances to the application's facts.

@@ -34,6 +34,9 @@ func runSteps(ctx context.Context, t console.Terminal, s *scenario.Scenario) (er
 	for _, notice := range assembly.OptionNotices(&sys, p.System) {
 		show.Line("%s", notice)
 	}
+	if err := assembly.FindApplication(p); err != nil {
+		return exit.BadInput(err)
+	}
 	child := trialproc.Child{Check: true, OnMessage: func(m console.TrialStatus) { _, _ = io.WriteString(t.Out, m.Output) }}
 	if err := child.Prepare(ctx, p, show.Line); err != nil {
 		return err

@@ -23,6 +23,7 @@ import (
 	"nines/cmd/internal/check/syscheck"
 	"nines/cmd/internal/console"
 	"nines/internal/command"
+	"nines/internal/humanize"
 	"nines/results"
 )
 
@@ -71,6 +72,19 @@ func check(ctx context.Context, x *assembly.Spec, dir string, stdout io.Writer) 
 				return nil, err
 			}
 			return server.Join(s, StatusInterval)(host.World{Nodes: x.Nodes, Site: places, Vars: vars, Keys: footprint.NewPrefix(), Messages: messages})
+		}
+	}
+	if a := cfg.Facts.Application; a != nil {
+		c.Application = func(ctx context.Context, cluster bench.Cluster) (string, error) {
+			app, err := cfg.StartApplication(ctx, cluster)
+			if err != nil {
+				return "", err
+			}
+			checked := "its requests carry no key and value, so only its downtime is measured"
+			if a.Keyed {
+				checked = "a read returns what a write has stored"
+			}
+			return humanize.Count(len(a.Instances), "instance") + " started, served and restarted; " + checked, app.Restart(ctx)
 		}
 	}
 	err = c.Run(ctx)

@@ -25,6 +25,9 @@ type Check struct {
 	// Join connects to the started cluster as nines watch would. It is nil if the system has no such
 	// client.
 	Join func() (bench.Cluster, error)
+	// Application starts the application in front of the cluster, tries its requests, and describes the result. It is nil
+	// without an application.
+	Application func(context.Context, bench.Cluster) (string, error)
 	// Describe returns the commands and the last log lines of a node.
 	Describe func(node string) string
 	// Leader says that the system has a leader, and Durable that it guarantees to keep its data in a crash.
@@ -85,10 +88,10 @@ func (c *Check) Run(ctx context.Context) (err error) {
 		run  func(context.Context) (string, error)
 	}{
 		{"start", c.start}, {"shards", c.shards}, {"leader", c.leader}, {"write", c.write}, {"read", c.read},
-		{"cas", c.cas}, {"txn", c.txn}, {"delete", c.delete}, {"crash", c.crash}, {"restart", c.restart}, {"data", c.data},
+		{"cas", c.cas}, {"txn", c.txn}, {"delete", c.delete}, {"app", c.application}, {"crash", c.crash}, {"restart", c.restart}, {"data", c.data},
 		{"position", c.position},
 	} {
-		if step.name == "shards" && shard.MapOf(c.cluster) == nil {
+		if step.name == "shards" && shard.MapOf(c.cluster) == nil || step.name == "app" && c.Application == nil {
 			continue
 		}
 		fmt.Fprintf(c.Out, "%-9s", step.name)
@@ -128,6 +131,10 @@ func (c *Check) start(ctx context.Context) (string, error) {
 	}
 	c.cluster = cluster
 	return fmt.Sprintf("%s ready after %s", humanize.Count(len(cluster.Nodes()), "node"), humanize.Took(time.Since(began))), nil
+}
+
+func (c *Check) application(ctx context.Context) (string, error) {
+	return c.Application(ctx, c.cluster)
 }
 
 // responseTime is how long a healthy cluster may take to respond correctly.
