@@ -57,7 +57,7 @@ func applicationCodec(a *Application) codec {
 			name: "instances", about: "Number of instances, which are named `app1`, `app2` and so on. The load takes the healthy ones in turn.",
 			otherNames: "replicas count", codec: count(&a.Instances, bounds{1, 20}), byDefault: is(&a.Instances, 1),
 		},
-		passOn("port", "The port on which each instance serves HTTP, at any address.", described("`8080`"), "integer"),
+		passOn("port", "The port on which each instance serves HTTP, at any address.", described("port 8080"), "integer"),
 		passOn("write", "The "+request+" that writes. Lost writes and consistency are checked if it has `{{.Key}}` and `{{.Value}}`, and `read` has `{{.Key}}`.",
 			noDefault(), "object"),
 		passOn("read", "The "+request+" that reads, or the path of a GET. Its `absent` defaults to 404.", noDefault(), "object", "string"),
@@ -69,7 +69,7 @@ func applicationCodec(a *Application) codec {
 			name: "dir", about: "The working directory, which is read-only.", otherNames: "cwd workdir directory",
 			codec: text(&a.Dir), byDefault: described("that of the scenario file"),
 		},
-		passOn("restart", "With `on-failure`, an instance that fails by itself is restarted after 1 s.", described("`no`"), "string"),
+		passOn("restart", "With `on-failure`, an instance that fails by itself is restarted after 1 s.", described("no restart"), "string"),
 		passOn("start_timeout", "How long the instances may take to start and to serve their first requests, at most `4m`.",
 			described("`2m`, but only 5 s for an instance that listens and does not serve"), "string"),
 	)

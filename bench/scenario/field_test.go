@@ -79,6 +79,8 @@ func everyFieldCatalog() Catalog {
 	cat.Workloads = append(cat.Workloads, WorkloadEntry{Name: messages, Messages: true})
 	cat.Hosts = append(cat.Hosts, HostEntry{Name: "shared", Shared: true})
 	cat.Systems = append(cat.Systems, SystemEntry{Name: "broker", Host: "process", Broker: true, OnlyMessages: true})
+	cat.Hosts = append(cat.Hosts, HostEntry{Name: "sandbox", Systems: []string{"queue"}})
+	cat.Systems = append(cat.Systems, SystemEntry{Name: "queue", Host: "sandbox", Broker: true, OnlyMessages: true, Fronted: func(map[string]string) error { return nil }})
 	return cat
 }
 
@@ -93,6 +95,9 @@ func parsedValue(t *testing.T, text, path string) string {
 	all = append(all, boundPlaces("systems[]", systemFields(&s.Systems[0], &Catalog{}))...)
 	for i := range s.Faults {
 		all = append(all, boundPlaces("faults[]", stepFields(&s.Faults[i]))...)
+	}
+	if s.Application != nil {
+		all = append(all, boundPlaces("application", applicationCodec(s.Application).fields)...)
 	}
 	at := slices.IndexFunc(all, func(p place) bool { return p.path() == path })
 	if at < 0 {
@@ -111,11 +116,12 @@ func TestDocumentedDefaultsAreTheParsers(t *testing.T) {
 		episodes = plain + ", faults: {at: 1s, for: 1s, episodes: 3, fault: kill(n1)}"
 		existing = plain + ", host: shared, nodes: 4"
 		preset   = plain + ", cpu: {model: go-tcp}"
+		fronted  = "systems: queue, application: {command: x, health: /}"
 		hotKeys  = plain + ", workload: {distribution: hotspot}"
 	)
 	appliesIn := map[string]string{
 		"workload.hot_keys": hotKeys, "workload.hot_ops": hotKeys, "workload.consume": "systems: broker",
-		"faults[].recover": episodes, "faults[].rest": episodes,
+		"faults[].recover": episodes, "faults[].rest": episodes, "application.instances": fronted,
 	}
 	exceptions := map[string]struct{ scenario, documented, value string }{
 		"links":            {"systems: broker", "`none`", "none"},
@@ -129,6 +135,8 @@ func TestDocumentedDefaultsAreTheParsers(t *testing.T) {
 		"load.rate":        {existing, "`0`", "0"},
 		"workload.name":    {"systems: broker", "`messages`", "messages"},
 		"workload.preload": {existing, "`off`", "off"},
+		"load.deadline":    {fronted, "`1s`", "1s"},
+		"probes.once":      {fronted, "`on`", "on"},
 		"probes.rate":      {existing, "100 in total", "25"},
 	}
 	fields, err := Fields(everyFieldCatalog())

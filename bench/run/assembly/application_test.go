@@ -84,7 +84,7 @@ func TestBadApplicationIsRefused(t *testing.T) {
 		{valid, "systems: [etcdraft]", "etcdraft is no server that an application can connect to"},
 		{valid, "time: virtual", "cannot use virtual time"},
 		{valid, "host: ssh\nhosts: [a, b, c]", "only in the sandbox"},
-		{valid, "host: endpoints\nsystems: [{system: redis, endpoints: 'localhost:1'}]", "only in the sandbox"},
+		{valid, "host: endpoints\nnodes: 1\nsystems: [{system: redis, endpoints: 'localhost:1'}]", "only in the sandbox"},
 		{valid, "systems: [{system: patroni, pool: 5}]", "pool configures the built-in client"},
 		{valid, "workload: {name: ycsb-f}", "only plain reads and writes"},
 		{valid, "load: {agents: 1}", "load agents cannot reach an application"},
