@@ -86,7 +86,10 @@ func confinement(t *testing.T, fuse bool) {
 	mountTmpfs(t, "/tmp")
 	mountTmpfs(t, "/run")
 	mountTmpfs(t, mounted)
-	socket, err := net.Listen("unix", "/run/database.sock")
+	if err := os.MkdirAll("/run/database/private", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	socket, err := net.Listen("unix", "/run/database/socket")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,8 +123,8 @@ func confinement(t *testing.T, fuse bool) {
 		t.Errorf("a server that is installed below /tmp: %q, %v", out, err)
 	}
 	for _, c := range []struct{ script, want string }{
-		{`for d in . "$HOME" "$TMPDIR" /tmp /dev/shm; do echo x >"$d/own" || exit; done; echo written`, "written"},
-		{`cat /tmp/own /dev/shm/own | wc -l`, "2"},
+		{`for d in . "$HOME" "$TMPDIR" /tmp /dev/shm /run /run/database; do echo x >"$d/own" || exit; done; echo written`, "written"},
+		{`cat /tmp/own /dev/shm/own /run/own /run/database/own | wc -l`, "4"},
 		{`echo x >>` + mounted + `/pg_hba.conf`, "Read-only file system"},
 		{`echo x >/tmp/certificate`, "Read-only file system"},
 		{`echo x >../n2/file`, "Read-only file system"},
@@ -129,7 +132,8 @@ func confinement(t *testing.T, fuse bool) {
 		{`echo x >` + mounted + `/dev/watchdog`, "Permission denied"},
 		{`echo /dev/*`, "/dev/fd /dev/full /dev/null /dev/random /dev/shm /dev/stderr /dev/stdin /dev/stdout /dev/urandom /dev/zero"},
 		{`head -c 3 /dev/urandom 2>/dev/null | wc -c`, "3"},
-		{`tool && echo /run/*`, "/run/system"},
+		{`tool && echo /run/* /run/database/*`, "/run/database /run/own /run/system /run/database/own"},
+		{`echo x >/run/system/bin/tool`, "Read-only file system"},
 		{`echo /tmp/unrel*`, "/tmp/unrel*"},
 		{`mount -o remount,bind,rw ` + mounted + ` 2>/dev/null || echo refused`, "refused"},
 		{`grep -E 'CapPrm|NoNewPrivs' /proc/self/status | xargs`, "CapPrm: 0000000080000002 NoNewPrivs: 1"},
@@ -139,10 +143,10 @@ func confinement(t *testing.T, fuse bool) {
 			t.Errorf("%s\nprints %q, want %q", c.script, out, c.want)
 		}
 	}
-	if out, err := output(s, host.Process{Argv: host.AsUser("sh", "-c", "touch as-user && id -u")}); err != nil || out != "1000" {
+	if out, err := output(s, host.Process{Argv: host.AsUser("sh", "-c", "touch as-user /run/database/as-user && id -u")}); err != nil || out != "1000" {
 		t.Errorf("a server that refuses to run as root: %q, %v", out, err)
 	}
-	for _, path := range []string{"/tmp/own", "/dev/shm/own"} {
+	for _, path := range []string{"/tmp/own", "/dev/shm/own", "/run/own", "/run/database/own"} {
 		if _, err := os.Stat(path); err == nil {
 			t.Errorf("the node's %s is visible outside it", path)
 		}

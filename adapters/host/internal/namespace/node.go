@@ -50,10 +50,11 @@ type NodeConfig struct {
 	SyncIoctl uint `json:",omitempty"`
 }
 
-// Directories below [NodeConfig.Home] that a node sees as /tmp and /dev/shm.
+// Directories below [NodeConfig.Home] that a node sees as /tmp, /dev/shm and /run.
 const (
 	tmpDir = "tmp"
 	shmDir = "shm"
+	runDir = "run"
 )
 
 // NewNode creates the temporary directories of a node.
@@ -61,8 +62,7 @@ func NewNode(name string, cfg NodeConfig) (*Node, error) {
 	n := &Node{name: name, cfg: cfg, usageDir: filepath.Join(cfg.Home, "used")}
 	n.CPU = cpulimit.New(runtime.NumCPU(), cgroupPrefix(), cfg.nice(), n.openCPUGroup)
 	errs := []error{os.MkdirAll(n.usageDir, 0o700), os.Chmod(cfg.Home, 0o711)}
-	for _, dir := range []string{tmpDir, shmDir} {
-		dir = filepath.Join(cfg.Home, dir)
+	for _, dir := range n.TempDirs() {
 		errs = append(errs, os.Mkdir(dir, 0o700), os.Chmod(dir, 0o777|fs.ModeSticky))
 	}
 	return n, errors.Join(errs...)
@@ -71,8 +71,10 @@ func NewNode(name string, cfg NodeConfig) (*Node, error) {
 // Tmp is the node's directory for temporary files. Its path is short enough for Unix sockets.
 func (n *Node) Tmp() string { return filepath.Join(n.cfg.Home, tmpDir) }
 
-// TempDirs returns the directories that the node sees as /tmp and /dev/shm.
-func (n *Node) TempDirs() []string { return []string{n.Tmp(), filepath.Join(n.cfg.Home, shmDir)} }
+// TempDirs returns the directories that the node sees as /tmp, /dev/shm and /run.
+func (n *Node) TempDirs() []string {
+	return []string{n.Tmp(), filepath.Join(n.cfg.Home, shmDir), filepath.Join(n.cfg.Home, runDir)}
+}
 
 // Options are the settings of one command on a node.
 type Options struct {

@@ -36,8 +36,16 @@ func (j *spec) restrict() error {
 	if err := readOnly(); err != nil {
 		return fmt.Errorf("make the machine's file systems read-only: %w", err)
 	}
+	machineRun, _ := os.ReadDir("/run") // the machine may have none
 	if err := mountAll(j.view(cwd)); err != nil {
 		return err
+	}
+	// A server expects the directory that its package creates, such as /run/postgresql. Deeper ones are left out,
+	// because they announce a running service, as /run/systemd/system does.
+	for _, e := range machineRun {
+		if e.IsDir() {
+			_ = os.Mkdir("/run/"+e.Name(), 0o777) // an earlier command of the node may have created it
+		}
 	}
 	for name, target := range deviceLinks {
 		if err := os.Symlink(target, name); err != nil {
@@ -57,7 +65,7 @@ func (j *spec) view(cwd string) []mount {
 		list = append(list, mount{at: "/tmp", from: filepath.Join(j.Home, tmpDir), allow: unix.MS_RDONLY})
 	}
 	if isDir("/run") {
-		list = append(list, mount{at: "/run"})
+		list = append(list, mount{at: "/run", from: filepath.Join(j.Home, runDir), allow: unix.MS_RDONLY})
 	}
 	for _, device := range devices {
 		if _, err := os.Stat(device); err == nil {
