@@ -98,6 +98,25 @@ func TestCheck(t *testing.T) {
 	}
 }
 
+// The files of the other starters are those of built-in systems, which have their own tests.
+func TestStartersPassTheCheck(t *testing.T) {
+	clitest.Slow(t)
+	t.Parallel()
+	for name, quick := range map[string][]string{
+		"patroni": {"ttl: 30", "ttl: 20", "loop_wait: 10", "loop_wait: 1", "retry_timeout: 10", "retry_timeout: 9"},
+		"redis":   {"down_after: 5000", "down_after: 2000"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			needsSystem(t, name)
+			t.Parallel()
+			out, errs, code := nines(t, "check", starterFile(t, name, quick...))
+			if code != exit.OK || !regexp.MustCompile(`(?m)^delete +ok `).MatchString(out) {
+				t.Errorf("exit code %d:\n%s%s", code, out, errs)
+			}
+		})
+	}
+}
+
 // The client of this file reaches etcd through its HTTP gateway, and takes every key for absent.
 func TestCheckFails(t *testing.T) {
 	clitest.Slow(t)

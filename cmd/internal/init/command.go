@@ -14,7 +14,7 @@ import (
 // Command is nines init, with its flags.
 type Command struct {
 	What string `arg:"" optional:"" enum:"scenario,system" default:"scenario" help:"scenario or system. Default: scenario."`
-	From string `predictor:"starter" placeholder:"NAME" help:"With system: print a working file instead of the template: consul, etcd, galera, mongodb, mysql or rabbitmq."`
+	From string `predictor:"starter" placeholder:"NAME" help:"With system: print a working file instead of the template: consul, etcd, galera, mongodb, mysql, patroni, rabbitmq or redis. For another built-in server, say which settings change it."`
 }
 
 // Help returns the details for nines init --help.

@@ -2,6 +2,7 @@ package initcmd
 
 import (
 	"embed"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -21,13 +22,38 @@ func File(name string) ([]byte, error) {
 	if name == "" {
 		return []byte(template), nil
 	}
-	if text, ok := files()[name]; ok {
+	all := files()
+	known := slices.Collect(maps.Keys(all))
+	for _, s := range registry.Servers() {
+		known = append(known, s.Name)
+		if slices.Contains(s.Aliases, name) {
+			name = s.Name
+		}
+		if s.Name == name && all[name] == nil {
+			return nil, instead(&s)
+		}
+	}
+	if text, ok := all[name]; ok {
 		return text, nil
 	}
-	return nil, suggest.Unknown("system file", name, Names())
+	slices.Sort(known)
+	return nil, suggest.Unknown("server", name, slices.Compact(known))
 }
 
-// Names returns the names that [File] accepts.
+// instead says how to change a server that has no system file.
+func instead(s *registry.System) error {
+	var settings []string
+	for _, set := range s.Settings {
+		if set.Default != "" || set.Name == "binary" {
+			settings = append(settings, set.Name)
+		}
+	}
+	return fmt.Errorf("%s has no system file: change it in a scenario instead, as in systems: [{system: %[1]s, config: …}]. "+
+		"The fields config, args and env pass its own options to the server, and its main settings are %s (see: nines list systems %[1]s)",
+		s.Name, strings.Join(settings, ", "))
+}
+
+// Names returns the names for which [File] has a file.
 func Names() []string { return slices.Sorted(maps.Keys(files())) }
 
 func files() map[string][]byte {

@@ -211,6 +211,9 @@ func (c *Check) delete(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", warning("nines watch cannot connect: %v", err)
 	}
+	for _, node := range joined.Nodes() { // as in a watch, because a client looks for the primary only among the nodes that it has dialed
+		_, _ = c.do(ctx, joined, node, bench.Op{Kind: bench.Read, Key: c.next()})
+	}
 	err = poll(ctx, c.responseTime(), func() error {
 		_, err := c.do(ctx, joined, c.writer, bench.Op{Kind: bench.Write, Key: c.next(), Arg: c.next()})
 		return err
