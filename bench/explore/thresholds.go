@@ -32,7 +32,7 @@ func PlannedTrials(trials []setup.Trial, outline func(setup.Trial) setup.Outline
 		}
 		p := threshold.PlannedTrial{
 			Facts: o.Facts, NoReads: o.NoReads, NoWrites: o.NoWrites,
-			ReadOnly: t.System.Settings[setup.ReadOnly] == "true",
+			ReadOnly: t.System.Settings[setup.ReadOnly] == "true" || t.System.OnlyProbed(),
 		}
 		counts := map[string]int{}
 		for _, step := range cell.Faults {

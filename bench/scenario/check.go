@@ -24,6 +24,7 @@ func (d *decoder) complete(s *Scenario, fields []field) {
 			y.Label = y.Name
 		}
 	}
+	d.completeURLs(s)
 	d.completeSizes(s)
 	if s.Time == Virtual && !d.given("disk.kind") && !d.given("disk.sync") {
 		s.Disk = Disk{Kind: Memory, Sync: modelledSync, Bandwidth: s.Disk.Bandwidth}
@@ -336,6 +337,8 @@ func (d *decoder) checkSupported(s *Scenario, f chaos.Fault) error {
 			switch selected := e.Runs != nil && e.Runs(y.Settings); {
 			case on.Shared && selected: // the targets are pods, whose number is not known yet
 				return on.unsupported(e.Caps, f)
+			case y.OnlyProbed() && chaos.TargetsLeader(f):
+				return errors.New("a URL has no leader: name the target in the command")
 			case on.Shared && y.Settings["endpoints"] != "" && f.Needs()&chaos.CanReplace != 0:
 				return errors.New("the pods behind the endpoints are unknown: add --selector")
 			}

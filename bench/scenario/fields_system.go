@@ -17,8 +17,8 @@ func systemFields(y *System, cat *Catalog) []field {
 	sizes := listOf(&y.Sizes, func(n *int) codec { return count(n, bounds{1, 100}) })
 	return []field{{
 		name: "system",
-		about: "Name of the system (see `nines list systems`), or the path of a system file, relative to the " +
-			"scenario.",
+		about: "Name of the system (see `nines list systems`), the path of a system file, relative to the " +
+			"scenario, or the HTTP URL of an existing service.",
 		otherNames: "name type protocol",
 		codec:      oneOf(&y.Name, "system", names...),
 		required:   true,
@@ -45,7 +45,7 @@ func systemCodec(y *System, cat *Catalog) codec {
 	fields := systemFields(y, cat)
 	return codec{
 		read: func(d *decoder, path string, n *yaml.Node) {
-			if n.Kind == yaml.ScalarNode && strings.Contains(n.Value, ",") {
+			if n.Kind == yaml.ScalarNode && strings.Contains(n.Value, ",") && !strings.Contains(n.Value, "://") {
 				d.failf(path, "%q: a list of systems needs brackets: want [%s]", n.Value, n.Value)
 				return
 			}
@@ -58,6 +58,9 @@ func systemCodec(y *System, cat *Catalog) codec {
 			switch {
 			case v == nil || isNull(v):
 				d.failf(path, "the system's name is missing: want {system: …} with one of %s", strings.Join(cat.systemNames(), ", "))
+			case strings.Contains(v.Value, "://") && given["definition"] == nil && cat.system(URLSystem) != nil:
+				e = d.systemAtURL(path, y, given)
+				all[0].read = func(*decoder, string, *yaml.Node) {}
 			case v.Kind == yaml.ScalarNode && IsSystemFile(v.Value) && cat.File != nil:
 				e = d.systemFile(path, y, v, given["definition"])
 				all[0].read = func(*decoder, string, *yaml.Node) {}

@@ -30,6 +30,9 @@ func (d *decoder) completeShared(s *Scenario) {
 		s.Load.Rate = 0
 		s.derived = append(s.derived, "load.rate")
 	}
+	if slices.ContainsFunc(s.Systems, func(y System) bool { return y.OnlyProbed() }) && (!s.Load.None() || s.Probes.Once) {
+		d.failf("load", "a URL gets only probes, which write no keys: remove the load and probes.once, and set probes.rate for another rate")
+	}
 	if !d.probesOnly(s) {
 		return
 	}

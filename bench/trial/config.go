@@ -93,6 +93,7 @@ type Sources struct {
 	// Preload, if set, returns n sources that together write every key.
 	Preload func(n int) func(i int) bench.Source
 	// Final returns n sources that together read every key once. For a broker, it returns probes of delivery.
+	// It is nil if the system has no keys.
 	Final func(n int) func(i int) bench.Source
 }
 

@@ -74,7 +74,7 @@ func (t *trial) readBack(ctx context.Context) error {
 	var err error
 	if t.usesBroker() {
 		err = t.drain(ctx)
-	} else {
+	} else if t.Sources.Final != nil {
 		err = t.readEveryKey(ctx, converged)
 	}
 	if t.hasWatchers() && err == nil { // their markers are writes, which would hide a lost one from the final reads

@@ -13,7 +13,7 @@ import (
 // process that plans the trials acts on them without revealing anything.
 
 // freeText matches the names, and the matrix paths, of the fields that hold free text.
-var freeText = regexp.MustCompile(`(^|\.)(description|application|args|env|config)($|[.\[])`)
+var freeText = regexp.MustCompile(`(^|\.)(description|application|args|env|config|path|data)($|[.\[])`)
 
 // quotation matches a command or a mark within a fault.
 var quotation = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)

@@ -3,7 +3,6 @@ package service
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"nines/adapters/existing/reconnect"
 	"nines/adapters/internal/httppool"
@@ -19,10 +18,8 @@ func (h *HTTP) newClient() *httppool.Pool {
 
 // NewConn implements [reconnect.Target]. Only HTTP probes keep their connections.
 func (c *Cluster) NewConn(_ context.Context, node string) (reconnect.Conn, error) {
-	if i := slices.Index(c.names, node); i >= 0 {
-		if h, ok := c.probers[i].(*HTTP); ok {
-			return &spareConn{h, h.newClient()}, nil
-		}
+	if h, ok := c.prober(node).(*HTTP); ok {
+		return &spareConn{h, h.newClient()}, nil
 	}
 	return nil, errors.ErrUnsupported
 }

@@ -50,11 +50,19 @@ func (c *Cluster) Nodes() []string { return c.names }
 
 // Dial implements [bench.Cluster].
 func (c *Cluster) Dial(_ context.Context, node string, _ uint64) (bench.Client, error) {
-	i := slices.Index(c.names, node)
-	if i < 0 {
+	p := c.prober(node)
+	if p == nil {
 		return nil, fmt.Errorf("unknown node %q", node)
 	}
-	return c.brake.Wrap(client{c.probers[i]}), nil
+	return c.brake.Wrap(client{p}), nil
+}
+
+// prober returns the prober of a node, or nil.
+func (c *Cluster) prober(node string) Prober {
+	if i := slices.Index(c.names, node); i >= 0 {
+		return c.probers[i]
+	}
+	return nil
 }
 
 type client struct{ Prober }

@@ -38,14 +38,14 @@ func catalogWith(hosts []Host) scenario.Catalog {
 
 // builtinEntries describes the built-in systems once, because that prepares each of them.
 var builtinEntries = sync.OnceValue(func() []scenario.SystemEntry {
-	return systemEntries(slices.Concat(registry.Systems(), registry.Servers(), registry.ClientsOnly(), registry.Broken()))
+	return systemEntries(slices.Concat(registry.Systems(), registry.Servers(), registry.ClientsOnly(), registry.Broken(), []registry.System{registry.URL()}))
 })
 
 // systemEntries describes the systems, each real server with its default host.
 func systemEntries(systems []registry.System) (entries []scenario.SystemEntry) {
 	for _, s := range systems {
 		e := systemEntry(s)
-		if s.Program != nil {
+		if s.Program != nil || s.Name == scenario.URLSystem {
 			e.Host = HostOf(builtinHosts()[0].Name, s.Name).Name
 		}
 		entries = append(entries, e)

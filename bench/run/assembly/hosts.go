@@ -68,7 +68,7 @@ var builtinHosts = sync.OnceValue(func() []Host {
 		{Name: sandboxHost, Caps: sandboxCaps, Refuses: onServers, Systems: names(registry.Servers()), Open: openSandbox, Boxed: true},
 		{
 			Name: results.Endpoints, Caps: chaos.CanRun | chaos.CanReplace, Refuses: fixedMembership(results.ErrExistingCluster),
-			Systems: names(registry.Joinable()), Shared: true,
+			Systems: append(names(registry.Joinable()), scenario.URLSystem), Shared: true,
 		},
 		{Name: "ssh", Caps: sshCaps, Refuses: onServers, Systems: serversThat((*registry.System).RunsOverSSH), Listed: true, Open: openSSH},
 		onKubernetes(),

@@ -104,7 +104,7 @@ func (s System) Common() setup.System {
 // Lookup finds a system by its name.
 func Lookup(name string) (System, error) {
 	var names []string
-	for _, list := range []func() []System{Systems, Servers, ClientsOnly, Broken} {
+	for _, list := range []func() []System{Systems, Servers, ClientsOnly, Broken, func() []System { return []System{URL()} }} {
 		for _, s := range list() {
 			if s.Name == name || slices.Contains(s.Aliases, name) {
 				s.Name = cmp.Or(s.recordedAs, s.Name)

@@ -34,6 +34,9 @@ func (x *Spec) Sources(shards func() *shard.Map) trial.Sources {
 	if x.ReadOnly() {
 		src.Preload, src.Probe = nil, func(node int) bench.Source { return shard.ReadProbes(shard.NewProbeKeys(node, shards)) }
 	}
+	if x.System.OnlyProbed() { // it has no keys, and each final read would be one more request beyond the rate
+		src.Final = nil
+	}
 	return src
 }
 
@@ -176,5 +179,5 @@ func (x *Spec) share(n int) int {
 	return max(1, n*x.Agent/of-n*(x.Agent-1)/of)
 }
 
-// ReadOnly reports whether the trial must not write to its cluster.
-func (x *Spec) ReadOnly() bool { return x.Settings[ReadOnly] == "true" }
+// ReadOnly reports whether the trial writes no keys to its cluster.
+func (x *Spec) ReadOnly() bool { return x.Settings[ReadOnly] == "true" || x.System.OnlyProbed() }

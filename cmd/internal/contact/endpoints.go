@@ -1,11 +1,6 @@
 package contact
 
 import (
-	"cmp"
-	"crypto/tls"
-	"net"
-	"net/url"
-
 	"nines/adapters/existing/refusal"
 	"nines/adapters/host/endpoints"
 	"nines/adapters/server"
@@ -28,16 +23,4 @@ func Endpoints(system string, client server.Server, site *endpoints.Site, get fu
 		all = append(all, e)
 	}
 	return all
-}
-
-// URL returns the endpoint for a valid HTTP or HTTPS URL.
-func URL(node, address string, certificates *tls.Config) refusal.Endpoint {
-	e, port := refusal.Endpoint{Node: node, Protocol: refusal.HTTP}, refusal.HTTP.Port
-	if u, err := url.Parse(address); err == nil {
-		if u.Scheme == "https" {
-			e.TLS, port = certificates, "443"
-		}
-		e.Address = net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))
-	}
-	return e
 }

@@ -3,6 +3,7 @@ package credentials
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"nines/bench"
@@ -71,7 +72,7 @@ func MaskRecord(secrets *redact.Secrets, facts *results.Facts, faults []bench.In
 	}
 	for name, value := range facts.Settings {
 		own := strings.TrimPrefix(name, setup.UpgradeTo+".")
-		if field, _, _ := strings.Cut(own, "."); field == "args" || field == "env" {
+		if field, _, _ := strings.Cut(own, "."); slices.Contains([]string{"args", "env", "path", "data"}, field) {
 			facts.Settings[name] = secrets.Text(value)
 		} else if assignment := own + "="; redact.Text(assignment+"value") != assignment+"value" { // a secret among the settings of a system file
 			facts.Settings[name] = strings.TrimPrefix(secrets.Args([]string{assignment + value})[0], assignment)

@@ -181,7 +181,7 @@ func CommandLine(secrets *redact.Secrets, words []string, named []Change, sets [
 		if ch.Bare {
 			words = append(words, ch.Flag)
 		} else if !ch.Implied {
-			words = append(words, ch.Flag, cmp.Or(ch.Typed, ch.Value))
+			words = append(words, ch.Flag, secrets.Hide(cmp.Or(ch.Typed, ch.Value)))
 		}
 	}
 	for _, set := range sets {

@@ -28,7 +28,7 @@ import (
 type Command struct {
 	Scenario string   `arg:"" optional:"" predictor:"scenario" help:"A built-in scenario or family (see: nines list scenarios), or a YAML file (see: nines init). Default: quickstart."`
 	More     []string `arg:"" optional:"" predictor:"scenario" help:"Further scenarios to run, with a combined table at the end."`
-	Systems  []string `predictor:"system" placeholder:"NAME" group:"Scenario:" help:"Systems to run instead of the scenario's (see: nines list systems). A name selects a system with its default settings. A label from the scenario selects it with the scenario's settings."`
+	Systems  []string `predictor:"system" placeholder:"NAME" group:"Scenario:" help:"Systems to run instead of the scenario's (see: nines list systems). A name selects a system with its default settings, and an HTTP URL an existing service. A label from the scenario selects it with the scenario's settings."`
 	Duration *string  `placeholder:"TIME" group:"Scenario:" help:"Length of the measured period, such as 20s."`
 	Rate     *string  `placeholder:"OPS" group:"Scenario:" help:"Open-loop load in operations per second."`
 	Timeout  *string  `placeholder:"TIME" group:"Scenario:" help:"Client timeout of a request, such as 30s."`

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"nines/adapters/host/endpoints"
 	"nines/bench/run/assembly"
@@ -36,7 +37,7 @@ func (c *endpointFlags) check(systems []string) error {
 	if err := os.Setenv(credentials.FileVar, c.Credentials); err != nil {
 		return fmt.Errorf("--credentials: %w", err)
 	}
-	if c.Endpoints == "" && c.ReadOnly {
+	if isURL := len(systems) == 1 && strings.Contains(systems[0], "://"); c.Endpoints == "" && c.ReadOnly && !isURL {
 		return errors.New("--read-only is for an existing cluster: add --endpoints, or set read-only: true for the system in the scenario")
 	}
 	if c.Endpoints == "" && c.AcceptUnknownRole {
@@ -57,6 +58,9 @@ func (c *endpointFlags) changes(name string, loaded bool) (all []overrides.Chang
 	if c.AcceptUnknownQuota { // also for --selector
 		all = append(all, switchOn(setup.AcceptUnknownQuota))
 	}
+	if c.ReadOnly { // also for a URL
+		all = append(all, switchOn(registry.ReadOnly))
+	}
 	if c.Endpoints == "" {
 		return all
 	}
@@ -70,9 +74,6 @@ func (c *endpointFlags) changes(name string, loaded bool) (all []overrides.Chang
 		{Flag: flag, Path: "host", Value: results.Endpoints, Implied: true},
 		{Flag: flag, Path: "nodes", Value: nodes, Implied: true},
 	}, withoutLoad(flag, name, loaded))
-	if c.ReadOnly {
-		all = append(all, switchOn(registry.ReadOnly))
-	}
 	if c.AcceptUnknownRole {
 		all = append(all, switchOn(registry.AcceptUnknownRole))
 	}

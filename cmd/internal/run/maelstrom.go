@@ -53,7 +53,7 @@ func (c *Command) maelstromChanges() (all []overrides.Change) {
 		// The system file exists only in the scenario, so messages name the command instead of a path.
 		definition := fmt.Sprintf(maelstromFile, strconv.Quote(name), overrides.YAMLList(maelstromCommand(words)))
 		systems = append(systems, fmt.Sprintf("{system: %q, definition: %q}", results.MaelstromSystem(redact.Text(strings.Join(strings.Fields(text), " "))), definition))
-		all = append(all, overrides.Change{Flag: "--maelstrom", Path: "systems", Value: "[" + strings.Join(systems, ", ") + "]", Typed: c.Secrets.Hide(text)})
+		all = append(all, overrides.Change{Flag: "--maelstrom", Path: "systems", Value: "[" + strings.Join(systems, ", ") + "]", Typed: text})
 	}
 	return all
 }

@@ -163,7 +163,9 @@ func describeWrites(x *assembly.Spec) string {
 	if volume.Queue > 0 {
 		keys = "Publishes to a queue of its own there, and consumes from it."
 	}
-	switch {
+	switch warning := x.Adapter.WriteWarning(x.Settings); {
+	case warning != "":
+		return "Warning: " + warning + "."
 	case !writes:
 		return "Writes nothing there."
 	case x.Scenario.Load.Arrivals == scenario.Closed:

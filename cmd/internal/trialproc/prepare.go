@@ -19,6 +19,11 @@ import (
 
 // Prepare prepares what a trial of a real server needs: the server's binary, and a sandbox, machines or pods.
 func (c *Child) Prepare(ctx context.Context, p assembly.Trial, notify func(format string, args ...any)) error {
+	if p.System.OnlyProbed() {
+		if err := registry.URL().Lacks(p.System.Settings); err != nil {
+			return exit.BadInput(fmt.Errorf("system %s: %w", p.Label, err))
+		}
+	}
 	if assembly.HostFor(p).Shared {
 		return nil
 	}

@@ -40,6 +40,7 @@ func announceReservation(begin startFunc, print func(line string)) startFunc {
 // endanger its other users. The guard runs until the context of the trial, ctx, ends.
 func guardWrites(ctx context.Context, x *assembly.Spec, begin startFunc, cancel context.CancelCauseFunc) startFunc {
 	volume, writes := x.WriteVolume()
+	writes = writes || x.Adapter.WriteWarning(x.Settings) != ""
 	return func(starting context.Context, report func(time.Time, bench.Event)) (bench.Cluster, error) {
 		c, err := begin(starting, report)
 		if err != nil {

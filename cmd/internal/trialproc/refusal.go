@@ -36,7 +36,14 @@ func greet(ctx context.Context, x *assembly.Spec, c bench.Cluster, brake *footpr
 	}
 	if existing, ok := c.(endpointLister); ok && existing.reachedAt()[0].Protocol != nil {
 		t.Endpoints = existing.reachedAt()
-		if err := t.CheckAll(ctx); err != nil {
+		var err error
+		if x.System.OnlyProbed() { // a wrong path or status looks like a service that is down, and waiting would not cure it
+			_, err = t.AwaitAny(ctx)
+		}
+		if err == nil {
+			err = t.CheckAll(ctx)
+		}
+		if err != nil {
 			return errors.Join(err, t.Leave(err))
 		}
 	}

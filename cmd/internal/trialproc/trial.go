@@ -26,6 +26,7 @@ import (
 	"nines/bench/run/virtualtime"
 	"nines/bench/trial"
 	"nines/cmd/internal/console"
+	"nines/cmd/internal/contact"
 	"nines/cmd/internal/credentials"
 	"nines/cmd/internal/exit"
 	"nines/cmd/internal/kubetarget"
@@ -106,7 +107,7 @@ func stopIfUnwritable(tell *progressReporter, err error) error {
 		tell.stopRun(refused)
 	} else if broken, ok := errors.AsType[*server.ApplicationError](err); ok {
 		tell.send(func(m *console.TrialStatus) { m.Stop = broken.Error() })
-	} else if exit.IsUnwritable(err) || footprint.Stopped(err) {
+	} else if exit.IsUnwritable(err) || footprint.Stopped(err) || errors.Is(err, contact.ErrDown) {
 		tell.stopRun(err)
 	}
 	return err

@@ -21,7 +21,7 @@ import (
 // armGuard makes a watch that writes stop when the cluster is out of space. It is called before the first request.
 func (v *session) armGuard() {
 	v.guard = &footprint.Guard{Brake: new(footprint.Brake), Spacing: v.on.budget.quota, AcceptUnknown: v.AcceptUnknownQuota}
-	if v.on.load != nil || len(v.HTTP) > 0 && !v.safeMethod() {
+	if v.on.load != nil || v.request().WriteWarning() != "" {
 		v.guard.Brake = footprint.Arm(v.cluster)
 	}
 }
@@ -69,10 +69,8 @@ func (v *session) describeWrites() string {
 	switch {
 	case v.ReadOnly && v.System != "":
 		return "read-only: nothing is written, so an outage of writes alone is not detected"
-	case len(v.HTTP) > 0 && !v.safeMethod():
-		return fmt.Sprintf("each probe is a %s request, and nines cannot undo what it changes", v.method())
 	case v.on.load == nil:
-		return ""
+		return v.request().WriteWarning()
 	}
 	text := "write volume: " + v.on.volume().String()
 	if v.on.leavesKeys {
