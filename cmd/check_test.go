@@ -101,7 +101,6 @@ func TestCheck(t *testing.T) {
 // The files of the other starters are those of built-in systems, which have their own tests.
 func TestStartersPassTheCheck(t *testing.T) {
 	clitest.Slow(t)
-	t.Parallel()
 	for name, quick := range map[string][]string{
 		"patroni": {"ttl: 30", "ttl: 20", "loop_wait: 10", "loop_wait: 1", "retry_timeout: 10", "retry_timeout: 9"},
 		"redis":   {"down_after: 5000", "down_after: 2000"},

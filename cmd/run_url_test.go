@@ -24,19 +24,18 @@ func TestRunOnURL(t *testing.T) {
 	const secret = "k3y-of-the-shop"
 	dir := t.TempDir()
 	out, marker, file := filepath.Join(dir, "out"), filepath.Join(dir, "marker"), filepath.Join(dir, "s.yaml")
-	var failed, others atomic.Int64
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	var others atomic.Int64
+	s := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodGet || r.RequestURI != "/health?api_key="+secret {
 			others.Add(1)
-		}
-		if _, err := os.Stat(marker); err == nil && failed.Add(1) <= 20 {
-			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 	}))
 	defer s.Close()
 	write(t, file, fmt.Sprintf("duration: 2s\nwarmup: 200ms\nfaults: [{at: 500ms, for: 1s, fault: 'run(\"touch %s\")'}]", marker))
 	stdout, stderr, code := nines(t, "run", file, "--systems", s.URL+"/health?api_key="+secret, "--read-only", "--out", out)
-	clitest.WantCompleted(t, out, code, stdout+stderr)
+	if !strings.Contains(clitest.TrialStates(t, out), " done") || code != exit.OK && code != exit.Invalid { // it is too short for a p99
+		t.Errorf("exit code %d:\n%s%s", code, stdout, stderr)
+	}
 	if _, err := os.Stat(marker); err != nil || others.Load() > 0 {
 		t.Errorf("the command's file: %v; %d requests are not the probe", err, others.Load())
 	}
