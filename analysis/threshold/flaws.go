@@ -44,7 +44,7 @@ func FlawsOf(trials []analysis.Summary, asked []results.Threshold) Flaws {
 			f.addOfThreshold(c.scopedTo(recorded(run.Trials)), run.Trials, passed[text])
 		}
 	}
-	shown := append(sweep.Leading(run), faultMetrics()...)
+	shown := append(sweep.Leading(run), faultMetrics(run)...)
 	for _, t := range run.Trials {
 		byDefault := len(asked) == 0 && results.KindOf(&t.Facts).HasTimes()
 		for i := range t.Gates {
@@ -75,11 +75,17 @@ func leadsWithDowntime(run *view.Run, t *analysis.Summary) bool {
 }
 
 // faultMetrics are what a run with faults and a watch answer.
-func faultMetrics() (all []metric.Metric) {
-	for _, id := range []metric.ID{
-		metric.Downtime, metric.WriteDowntime, metric.ReadDowntime, metric.ApplicationDowntime, metric.PublishDowntime,
-		metric.DeliveryDowntime, metric.ErrorTime, metric.LostWrites, metric.LostMessages, metric.Failovers,
-	} {
+func faultMetrics(run *view.Run) (all []metric.Metric) {
+	ids := []metric.ID{
+		metric.Downtime, metric.WriteDowntime, metric.ReadDowntime, metric.ApplicationDowntime, metric.ErrorTime,
+		metric.LostWrites, metric.Failovers, metric.SilentlyBehind,
+		metric.PublishDowntime, metric.DeliveryDowntime, metric.BacklogTime, metric.LostMessages,
+		metric.Handovers, metric.NeedlessHandovers, metric.HolderOverlap,
+	}
+	if run.Any(func(f *results.Facts) bool { return f.AttemptTimeout > 0 }) { // retries can prolong an overload
+		ids = append(ids, metric.RecoveryAfterHeal)
+	}
+	for _, id := range ids {
 		all = append(all, id.Metric())
 	}
 	return all
