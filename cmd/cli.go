@@ -52,7 +52,7 @@ type cli struct {
 
 	Report  report.Command  `cmd:"" group:"Analyze results:" help:"Regenerate the report of a results directory."`
 	Merge   merge.Command   `cmd:"" group:"Analyze results:" help:"Merge the slices of a run that was split among machines."`
-	Compare compare.Command `cmd:"" group:"Analyze results:" help:"Compare two runs, or the systems in one run."`
+	Compare compare.Command `cmd:"" group:"Analyze results:" help:"Compare runs, or the systems in one run."`
 	Project project.Command `cmd:"" group:"Analyze results:" help:"Project yearly availability from downtime and fault rates."`
 	Analyze analyze.Command `cmd:"" group:"Analyze results:" help:"Analyze a request log or a history from another tool."`
 	Export  export.Command  `cmd:"" group:"Analyze results:" help:"Export a trial's history as CSV, or as EDN for Elle."`

@@ -19,15 +19,15 @@ type Member struct {
 	Name     string
 	Differs  map[string]string // its conditions that some other run does not share
 	Unranked []string          // the names of those that keep it from being ranked against that run
+	Labels   []string          // those of its systems that do not have its name
 	Peers    []string          // the runs that it is ranked with, including itself
 }
 
 // These scenario fields and sections do not keep runs from being ranked. Every other does, and so does a new one.
 var (
-	tunedFields    = []string{"nodes", "timing", "batch", "load.policy", "load.forward"} // what users compare
-	scheduleFields = []string{"faults", "duration", "warmup"}                            // each fault is ranked by itself
-	// The labels have the settings of the application, and the others change no measurement.
-	unlistedFields = []string{"application", "settle", "restart_invalid", "reported", "regression", "case"}
+	tunedFields    = []string{"nodes", "timing", "batch", "load.policy", "load.forward", "application"} // what users compare
+	lengthFields   = []string{"duration", "warmup"}                                                     // no total is ranked
+	unlistedFields = []string{"settle", "restart_invalid", "reported", "regression", "case"}            // they change no measurement
 )
 
 func within(fields []string, name string) bool {
@@ -46,17 +46,19 @@ func Together(runs []Run) (members []Member, all []analysis.Summary) {
 		}
 		all = append(all, own...)
 	}
-	scheduleAffectsSpeed := !view.Of(all).HasBaseline()
+	faultsAffectSpeed := !view.Of(all).HasBaseline()
 	next := all
 	for i := range members {
 		m := &members[i]
-		tuned := m.compareWith(members, scheduleAffectsSpeed)
+		tuned := m.compareWith(members, faultsAffectSpeed)
 		for j := range m.Trials {
 			s := &next[j]
 			s.Source = analysis.Source{Dir: s.Dir(m.Dir), Peers: humanize.All(m.Peers), Tuned: tuned}
 			s.Facts.Trial = m.Name + "/" + s.Facts.Trial
-			if hasLabel[view.BaseName(&s.Facts)] > 1 {
+			if label := view.BaseName(&s.Facts); hasLabel[label] > 1 {
 				s.Facts.System = m.Name + "/" + s.Facts.System
+			} else if !slices.Contains(m.Labels, label) {
+				m.Labels = append(m.Labels, label)
 			}
 		}
 		next = next[len(m.Trials):]
@@ -65,7 +67,7 @@ func Together(runs []Run) (members []Member, all []analysis.Summary) {
 }
 
 // compareWith sets what differs from the other members, and returns the values of the tuned fields that differ.
-func (m *Member) compareWith(members []Member, scheduleAffectsSpeed bool) (tuned map[string]string) {
+func (m *Member) compareWith(members []Member, faultsAffectSpeed bool) (tuned map[string]string) {
 	tuned = map[string]string{}
 	for _, other := range members {
 		all := differences(m.conditions(&other.Run), other.conditions(&m.Run))
@@ -75,10 +77,11 @@ func (m *Member) compareWith(members []Member, scheduleAffectsSpeed bool) (tuned
 		ranked := true
 		for _, d := range all {
 			switch value := cmp.Or(strings.Join(d.a, ", "), "none"); {
+			case within(unlistedFields, d.name):
+			case within([]string{"machine", "application"}, d.name) && (d.a == nil || d.b == nil): // the time or the target differs
 			case within(tunedFields, d.name):
 				tuned[d.name] = value
-			case within(unlistedFields, d.name), d.name == "machine" && (d.a == nil || d.b == nil): // the time differs then
-			case within(scheduleFields, d.name) && !scheduleAffectsSpeed:
+			case within(lengthFields, d.name), d.name == "faults" && !faultsAffectSpeed: // each fault is ranked by itself
 				m.Differs[d.name] = value
 			default:
 				m.Differs[d.name], m.Unranked, ranked = value, append(m.Unranked, d.name), false
@@ -101,7 +104,11 @@ func (r *Run) conditions(other *Run) (all settingList) {
 		if t.Settings == nil && results.KindOf(f).HasScenario() {
 			kind += " with an unknown scenario"
 		}
-		own := append(conditions(t, &other.Trials[0]), setting{"kind", []string{kind}})
+		target := "the system"
+		if f.Application != nil {
+			target = "an application"
+		}
+		own := append(conditions(t, &other.Trials[0]), setting{"kind", []string{kind}}, setting{"target", []string{target}})
 		if !f.Virtual && !results.KindOf(f).IsImported() { // other results do not depend on the machine
 			own = append(own, setting{"machine", []string{cmp.Or(f.Machine, r.Manifest.Machine).Kind()}})
 		}

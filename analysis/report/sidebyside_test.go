@@ -38,7 +38,7 @@ func TestOnlyRunsWithEqualConditionsAreRanked(t *testing.T) {
 		}
 		return run
 	}
-	for field, ranked := range map[string]bool{"timing.election": true, "load.policy": true, "load.rate": false, "time": false, "links": false, "faults": false} {
+	for field, ranked := range map[string]bool{"timing.election": true, "load.policy": true, "application.write": true, "duration": true, "load.rate": false, "time": false, "links": false, "faults": false} {
 		s := NewSideBySide([]compare.Run{with(fast, field, "one"), with(slow, field, "two")})
 		if won := len(s.report.Run.Winners()) > 0; won != ranked {
 			t.Errorf("with another %s, ranked: %t, want %t", field, won, ranked)
@@ -55,6 +55,14 @@ func TestOnlyRunsWithEqualConditionsAreRanked(t *testing.T) {
 	s := NewSideBySide([]compare.Run{with(fast, "links", "lan"), with(slow, "links", "lan"), faster})
 	if winners := s.report.Run.Winners(); len(winners) == 0 || winners[0].System.Name != "fast/toy" {
 		t.Errorf("want the best of the two runs with equal links, got %+v", winners)
+	}
+
+	through := syntheticRun("through", 6, 2)
+	for i := range through.Trials {
+		through.Trials[i].Summary.Facts.Application = &results.Application{}
+	}
+	if NewSideBySide([]compare.Run{fast, through}).report.Run.Winners() != nil {
+		t.Error("the latency of an application is ranked against that of a database")
 	}
 
 	slow.Manifest.Machine.Cores = 64

@@ -187,7 +187,11 @@ func (r *Report) withRuns(s Summary) Summary {
 		for _, name := range slices.Sorted(maps.Keys(run.Differs)) {
 			own = append(own, name+"="+run.Differs[name])
 		}
-		s.Conditions = append(s.Conditions, labelled("Run "+run.Name, strings.Join(own, "; "))...)
+		label := "Run " + run.Name
+		if run.Labels != nil {
+			label += " (" + strings.Join(run.Labels, ", ") + ")"
+		}
+		s.Conditions = append(s.Conditions, labelled(label, strings.Join(own, "; "))...)
 		if unranked = append(unranked, run.Unranked...); len(run.Peers) > 1 {
 			groups = appendNew(groups, humanize.All(run.Peers))
 		}
@@ -200,7 +204,7 @@ func (r *Report) withRuns(s Summary) Summary {
 		names := humanize.All(slices.Compact(slices.Sorted(slices.Values(unranked))))
 		s.Headline = append(s.Headline, Message{Severity: view.Warning, Label: "Not comparable", Text: "The runs differ in " + names + ", so " + ranked + "."})
 	} else if slices.ContainsFunc(r.Runs, func(m compare.Member) bool { return m.Differs["faults"]+m.Differs["duration"] != "" }) {
-		s.Headline = append(s.Headline, Message{Label: "Note", Text: "The runs differ in their faults or duration. Compare them fault by fault, and not by availability or totals."})
+		s.Headline = append(s.Headline, Message{Label: "Note", Text: "The runs differ in their faults or duration, so do not compare their availability or totals."})
 	}
 	s.Headline = append(incomplete, s.Headline...)
 	return s

@@ -186,7 +186,7 @@ func (x *Spec) Facts() results.Facts {
 	f := x.Spec.Facts()
 	f.Host, f.Guarantees = x.Host().Name, x.guarantees()
 	f.NonDefault = append(f.NonDefault, x.overridden()...)
-	f.Route, f.Application, f.Config = x.route(), x.applicationFacts(), configOptions(x.System.Overrides)
+	f.Route, f.Application, f.Config = x.route(), x.applicationFacts(), x.System.ConfigOptions()
 	if f.Transport == "" && isMaelstrom(&x.Adapter) {
 		f.Transport = results.MessageTransport
 	}

@@ -3,10 +3,8 @@ package compare
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -63,7 +61,7 @@ func (c *Command) writeSideBySide(all report.SideBySide) (path string, err error
 			path = name
 		}
 	}
-	if old, err := os.ReadFile(path); !errors.Is(err, fs.ErrNotExist) && !bytes.Contains(old[:min(len(old), 1024)], []byte(report.SideBySideTitle)) {
+	if info, err := os.Lstat(path); err == nil && !(info.Mode().IsRegular() && isSideBySide(path)) {
 		return "", fmt.Errorf("%s exists, and is not a report of runs side by side", path)
 	}
 	// The system resolves the parents, so that no symbolic link hides one.
@@ -84,6 +82,12 @@ func (c *Command) writeSideBySide(all report.SideBySide) (path string, err error
 		return "", err
 	}
 	return path, results.WriteBytes(path, data)
+}
+
+// isSideBySide reports whether a file begins with the title of such a report.
+func isSideBySide(path string) bool {
+	old, _ := os.ReadFile(path) // an unreadable file is not replaced
+	return bytes.Contains(old[:min(len(old), 1024)], []byte(report.SideBySideTitle))
 }
 
 func sameFile(a, b string) bool {

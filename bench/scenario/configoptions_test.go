@@ -1,10 +1,8 @@
-package assembly
+package scenario
 
 import (
 	"maps"
 	"testing"
-
-	"nines/bench/scenario"
 )
 
 func TestConfigOptions(t *testing.T) {
@@ -14,7 +12,7 @@ func TestConfigOptions(t *testing.T) {
 		"[mysqld]\nsync_binlog = 0 # faster\nskip-name-resolve\n":        {"config.sync_binlog": "0", "config.skip-name-resolve": "on"},
 		"": {},
 	} {
-		if got := configOptions(map[string]scenario.Override{"": {Config: text}}); !maps.Equal(got, want) {
+		if got := (System{Overrides: map[string]Override{"": {Config: text}}}).ConfigOptions(); !maps.Equal(got, want) {
 			t.Errorf("%q has the options %q, want %q", text, got, want)
 		}
 	}
