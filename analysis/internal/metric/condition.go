@@ -29,10 +29,13 @@ func (e *Episode) ConditionAtHealing() (worst Condition) {
 		if !slo.Measured {
 			slo, gaps = &shard.SLO, &shard.Gaps
 		}
+		// Whatever the table of faults calls unrecovered is down here too, even if the write probes were too sparse to see it.
+		down := lasts(gaps) || e.Persists && (e.lastedUntilHealed(gaps, 0) || e.lastedUntilHealed(&shard.Gaps, 0))
+		allFailed := e.Requests != nil && e.Requests.Due > 0 && e.Requests.OK+e.Requests.Aborted == 0
 		switch {
-		case lasts(gaps) && !e.respondedInBatches(gaps, healed):
+		case down && !e.respondedInBatches(gaps, healed), lasts(slo) && allFailed:
 			return Down
-		case lasts(gaps), lasts(slo):
+		case down, lasts(slo):
 			worst = Slow
 		}
 	}

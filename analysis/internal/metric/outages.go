@@ -223,6 +223,14 @@ func readDowntime() Metric {
 }
 
 func writeSLOOutage() Metric {
+	down := writeDowntime()
+	// The write downtime includes the full outages, which sparse write probes can miss.
+	including := func(x, downtime Sample) Sample {
+		if x.Estimate == 0 && downtime.Estimate > 0 {
+			return x.AtLeast(downtime)
+		}
+		return x
+	}
 	return Metric{
 		ID:         WriteSLOOutage,
 		Stream:     WriteProbesInSLO,
@@ -231,14 +239,14 @@ func writeSLOOutage() Metric {
 		Better:     results.Less,
 		Group:      flaws.Downtime,
 		Definition: "total time in which no write succeeded within the deadline on any node, which includes the write downtime" + untilNext,
-		Trial:      func(s *analysis.Summary) Sample { return OutageTime(writeSLOOutages(s)) },
+		Trial:      func(s *analysis.Summary) Sample { return including(OutageTime(writeSLOOutages(s)), down.Trial(s)) },
 		Episode: func(e *Episode) Sample {
 			all := writeSLOOutages(e.Trial)
 			for _, k := range e.ByKind {
 				if k.Kind == bench.Write.String() && all.Measured {
 					x := OutageTime(all)
 					x.Value = bounded.Observed(float64(k.OutSLO.Total), k.OutSLO.Censored)
-					return x.AsTotalOf(all, float64(e.Start), float64(e.Until))
+					return including(x.AsTotalOf(all, float64(e.Start), float64(e.Until)), down.Episode(e))
 				}
 			}
 			return None()

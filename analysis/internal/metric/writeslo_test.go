@@ -3,10 +3,12 @@ package metric
 import (
 	"math"
 	"testing"
+	"time"
 
 	"nines/analysis"
 	"nines/analysis/internal/bounded"
 	"nines/analysis/internal/downtime"
+	"nines/analysis/internal/record"
 )
 
 // sloEpisode returns an injection from the given time until 10 s later. Reads were out for 9 s of it.
@@ -55,5 +57,31 @@ func TestWriteSLOOutageNeedsWriteProbes(t *testing.T) {
 	e := sloEpisode(analysis.Outages{}, 0, analysis.Stretches{})
 	if episode, trial := m.Episode(e), m.Trial(e.Trial); episode.Present() || trial.Present() {
 		t.Errorf("%+v in the injection and %+v in the trial, want no values", episode, trial)
+	}
+}
+
+// Reads and writes alternate, so all probes together see an outage that the writes alone are too sparse for.
+func TestWritesAreDownInAFullOutageThatTheirProbesMissed(t *testing.T) {
+	e := sloEpisode(probed(), 1000, analysis.Stretches{})
+	e.Trial.Facts.Duration = 20 * time.Second
+	e.Trial.ByKind[1].Gaps = probed()
+	e.Trial.Gaps = probed(analysis.Outage{Start: 1000, Length: 1500, Lower: 1400, Upper: 1600})
+	e.HealFrom, e.Persists, e.Out.Total = 2500, true, 1500
+	down, late := WriteDowntime.Metric().Episode(e), WriteSLOOutage.Metric().Episode(e)
+	if down.Estimate != 1500 || late.Estimate != down.Estimate {
+		t.Errorf("the write downtime is %+v, and the SLO outage that includes it %+v", down, late)
+	}
+	if !e.NeverRecovered() || e.ConditionAtHealing() != Down {
+		t.Errorf("never recovered: %t, but the condition is %d", e.NeverRecovered(), e.ConditionAtHealing())
+	}
+}
+
+func TestSystemIsNotJustSlowIfEveryRequestFailed(t *testing.T) {
+	for succeeded, want := range []Condition{Down, Slow} {
+		e := sloEpisode(probed(analysis.Outage{Start: 1000, Length: 1500}), 1000, analysis.Stretches{Total: 1500})
+		e.HealFrom, e.Requests = 2500, &record.Counts{Due: 15, OK: uint64(succeeded)}
+		if got := e.ConditionAtHealing(); got != want {
+			t.Errorf("%d requests succeeded: the condition is %d, want %d", succeeded, got, want)
+		}
 	}
 }
