@@ -29,6 +29,12 @@ func Timeline(t *analysis.Summary, most int) (points []TimePoint, per int) {
 	if len(all) > 1 && covered > 0 && covered < 0.5 {
 		all = all[:len(all)-1]
 	}
+	// The rate of a few random arrivals is mostly noise: that of 16 varies by a quarter. A short trial still needs enough
+	// points to show an outage, but with more points than requests a steady rate would be a sawtooth.
+	const requestsPerPoint, fewestPoints = 16, 50
+	if due := int(t.Counts.Due); due > 0 {
+		most = min(most, due, max(due/requestsPerPoint, fewestPoints))
+	}
 	per = (len(all) + most - 1) / most
 	for i := 0; i < len(all); i += per {
 		bins := all[i:min(i+per, len(all))]
