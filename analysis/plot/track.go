@@ -74,7 +74,7 @@ func SharedScales(all []analysis.Summary) Scales {
 	for i := range all {
 		t := &all[i]
 		s.seconds = max(s.seconds, seconds(t))
-		bins, _ := view.Timeline(t, s.pointsOf(t))
+		bins, _ := view.Timeline(t, s.points)
 		s.rate = max(s.rate, throughputTop(bins))
 		s.lag = max(s.lag, highestLag(t))
 		for _, b := range bins {
@@ -90,31 +90,22 @@ func SharedScales(all []analysis.Summary) Scales {
 	return s
 }
 
-// pointsOf is the most points that a line of a trial has. With more points than requests, a steady rate would be
-// drawn as a sawtooth.
-func (s Scales) pointsOf(t *analysis.Summary) int {
-	if t.Counts.Due == 0 {
-		return s.points
-	}
-	return min(s.points, int(t.Counts.Due))
-}
-
-// Tracks returns the tracks of one trial: requests per second, response time, the lag of each replica, and the role
-// and availability of each node. All but the first are omitted if the trial has no data for them.
+// Tracks returns the tracks of one trial: requests per second, the role and availability of each node, response
+// time, and the lag of each replica. All but the first are omitted if the trial has no data for them.
 func Tracks(t *analysis.Summary, steps []Step, s Scales) []Track {
-	bins, per := view.Timeline(t, s.pointsOf(t))
+	bins, per := view.Timeline(t, s.points)
 	width := float64(per) * float64(t.BinMS) / 1000
 	faults := spans(t, steps)
 	out := []Track{rateTrack(t, bins, width, faults, s)}
+	if lanes, ok := nodesTrack(t, faults, s); ok {
+		out = append(out, lanes)
+	}
 	if slices.ContainsFunc(bins, func(b view.TimePoint) bool { return !math.IsNaN(b.Max) }) { // a running trial has no latencies yet
 		out = append(out, responseTrack(t, bins, width, faults, s))
 	}
 	if highestLag(t) > 0 {
 		s.lag = max(s.lag, highestLag(t))
 		out = append(out, lagTrack(t, faults, s))
-	}
-	if lanes, ok := nodesTrack(t, faults, s); ok {
-		out = append(out, lanes)
 	}
 	out[len(out)-1].X = timeTicks(s.seconds) // only the last track shows the time axis
 	return out

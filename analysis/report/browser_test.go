@@ -304,7 +304,7 @@ func pageWithoutScripts(t *testing.T, b *browser) {
 	for b.eval(`document.readyState === "complete" && document.querySelector('footer') !== null`) != true {
 		time.Sleep(10 * time.Millisecond)
 	}
-	text, _ := b.eval(`document.body.innerText`).(string)
+	text, _ := b.eval(`document.querySelector('#side-by-side').open = true, document.body.innerText`).(string)
 	mustSay(t, text, "kill(leader)", reportOf("quickstart").Summary().Context[0].Text)
 	for _, caption := range regexp.MustCompile(`<caption>.*</caption>`).FindAllString(between(t, page, `<figure class="board`, "</figure>"), -1) {
 		mustSay(t, text, withoutMarkup(caption))

@@ -105,7 +105,7 @@ func checkResponsiveLayout(t *testing.T, b *browser) {
 		{"repeats", timeline, pageOf(t, "repeats")},
 		{"illegal", timeline, pageOf(t, "illegal")},
 		{"losing", timeline, pageOf(t, "losing")},
-		{"watch", timeline, text(render.RunPage(watch, ""))},
+		{"watch", ".rate", text(render.RunPage(watch, ""))},
 		{"cells", heatMap, pageOf(t, "cells")},
 		{"crowd", heatMap, pageOf(t, "crowd")},
 		{"scorecard", ".answer table", text(os.ReadFile(filepath.Join(dir, scorecard.PageFile)))},

@@ -96,7 +96,7 @@ func TestWatchIsValidWhateverTheServiceDoes(t *testing.T) {
 						t.Errorf("%+v", g)
 					}
 				}
-				mustNotSay(t, summaryOf(t, all, View{})+text(tablesIn(all, "steady-state")...), "†", "warm-up")
+				mustNotSay(t, summaryOf(t, all, View{}), "†", "warm-up")
 				wantStatus(t, all, "write_downtime < 5s", threshold.Pass)
 			})
 		}

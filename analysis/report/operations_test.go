@@ -49,7 +49,7 @@ func TestProceduresAreComparedSideBySide(t *testing.T) {
 	mustSay(t, summary, "1.50 s", "150 0 9.00 s stop leader", "0 0 9.00 s none")
 	messages := golden.Open(t)
 	messages.Check(t, "summary", summary)
-	messages.Check(t, "steps", text(tablesIn(all, "faults")[1:3]...))
+	messages.Check(t, "steps", text(tablesIn(all, "faults")[:2]...))
 }
 
 func TestFailedOperationLeadsTheReport(t *testing.T) {

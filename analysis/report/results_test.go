@@ -286,7 +286,7 @@ func TestReportsOpenWithTheResults(t *testing.T) {
 		text  string
 		order []string
 	}{
-		{page, []string{"recovered by itself", "1.40 s", "1.23 ms", plot.Percentiles(quickstart()).Title, `<section id="time"`, `<figure class="board`}},
+		{page, []string{"recovered by itself", "1.40 s", "1.23 ms", `<section id="time"`, plot.Percentiles(quickstart()).Title, `<figure class="board`}},
 		{tables(t, "quickstart"), []string{title, "1.40 s", "1.23 ms", "Consistency:", "86.5%"}},
 	} {
 		last := -1

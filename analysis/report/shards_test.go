@@ -112,7 +112,7 @@ func TestLaneForEachShard(t *testing.T) {
 	} {
 		all := ofShards(in)
 		tracks := plot.Tracks(&all[0], nil, plot.SharedScales(all))
-		if got := strings.Join(tracks[len(tracks)-1].Rows, " "); got != want {
+		if got := strings.Join(tracks[1].Rows, " "); got != want {
 			t.Errorf("the lanes are %s, want %s", got, want)
 		}
 		page, err := render.RunPage(section.NewReport(results.Manifest{}, all), "")

@@ -2,7 +2,6 @@ package report
 
 import (
 	"bytes"
-	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -53,7 +52,6 @@ func text(tables ...section.Table) string {
 func TestSectionContent(t *testing.T) {
 	messages := golden.Open(t)
 	edited := func(all []analysis.Summary, edit func([]analysis.Summary)) []analysis.Summary { edit(all); return all }
-	nan := analysis.MS(math.NaN())
 	for _, c := range []struct {
 		name, section string
 		run           []analysis.Summary
@@ -65,9 +63,9 @@ func TestSectionContent(t *testing.T) {
 		{"failover phases", "failover", failoverRun(), []string{"etcdraft | 1 | 1012 | 1032 | 1060 | 1402 |", "22 ms"}},
 		{"the killed follower alone is down", "by-node", manyEpisodes(), []string{"etcdraft | 40 | 3150 (3150 to 3150) | 0 |"}},
 		{"a p90 needs enough injections", "distribution", manyEpisodes(), []string{"etcdraft | 40 | 100% (91.2% to 100%) | 1257 (1159 to 1312) | 1448", "hashiraft | 12 | 100% (73.5% to 100%) | 2290 (1870 to 2514)"}},
-		{"lost writes", "lost-writes", lostWritesRun(), []string{"hashiraft | 1 | 34 of 612 | 0;"}},
+		{"every injection, and why one was not possible", "episodes", quickstart(), []string{"kill(leader) | etcdraft #1 | 5000 |", "partition(leader | rest) | single | | | n/a: "}},
 		{"published results", "published", series()[0].Summaries[:1], []string{"| quick |", "2.0 T", "(median) | 105 ms | 104 ms (101 to 108) | 0% | a paper", "(max) | 100 ms | 109 ms | +9%"}},
-		{"long lists are bounded", "faults", plottest.Cells([]string{"etcdraft"}, 1, 60)[:1], []string{"episodes.json"}},
+		{"long lists are bounded", "episodes", plottest.Cells([]string{"etcdraft"}, 1, 60)[:1], []string{"episodes.json"}},
 		{"a weak percentile", "speed", edited(quickstart()[1:2], func(all []analysis.Summary) {
 			all[0].Response = analysis.Quantiles{N: 9000, P50: 1, P95: 3, P99: 5, P999: 70, Max: 90}
 			all[0].Independent = []speed.Independent{{Of: "response", Q: 0.999, N: 22, Need: 3688}}
@@ -75,8 +73,6 @@ func TestSectionContent(t *testing.T) {
 		{"the interval within one trial", "availability", edited(plottest.OneSample(), func(all []analysis.Summary) {
 			all[0].SuccessRatio, all[0].SuccessRange, all[0].SuccessBy = 0.9, number.Range{Mean: 0.9, Lo: 0.8, Hi: 0.95}, "batch means"
 		}), []string{"null | 90% (80% to 95%)"}},
-		{"no steady state", "steady-state", edited(quickstart(), func(all []analysis.Summary) { all[1].Steady.Refused, all[1].Steady.Cut = true, nan }),
-			[]string{"etcdraft | 2000 (1980 to 2020) |", "| 0 | 5000;", "etcdraft #1"}},
 		{"a load that changes, and the knee", "configuration", edited(quickstart()[:1], func(all []analysis.Summary) {
 			f := &all[0].Facts
 			f.Rate, f.Knee, f.Profile = 1250, 2500, &bench.Profile{Rate: 500, Ramp: &bench.Ramp{To: 2000, Over: 20 * time.Second}}
@@ -99,7 +95,7 @@ func TestSectionContent(t *testing.T) {
 }
 
 func TestSpecialSectionsNeedTheirMatrix(t *testing.T) {
-	special := []string{"knees", "controls", "commit-cost", "sweeps", "after-healing", "policies", "published", "redundancy", "tolerance", "distribution", "simulated", "in-doubt", "lost-writes"}
+	special := []string{"knees", "controls", "commit-cost", "sweeps", "after-healing", "policies", "published", "redundancy", "tolerance", "distribution", "simulated", "in-doubt", "messages"}
 	for _, p := range section.NewReport(manifest(), runs["repeats"]()).Parts(section.Page) {
 		if slices.Contains(special, p.Section) && len(p.Tables) > 0 {
 			t.Errorf("a plain run has the section %s:\n%s", p.Section, text(p.Tables...))

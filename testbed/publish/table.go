@@ -48,6 +48,12 @@ func parseReport(text string) *report {
 			t.addLine(line)
 		}
 	}
+	// A report explains each mark only under the first table that has it.
+	var marks []string
+	for _, t := range r.tables {
+		t.notes = slices.Concat(t.notes, marks)
+		marks = slices.DeleteFunc(slices.Clone(t.notes), func(note string) bool { return !sharedMarkPattern.MatchString(note) })
+	}
 	return r
 }
 
@@ -162,3 +168,6 @@ func (t table) markdown() string {
 
 // markPattern matches the symbol with which a footnote begins.
 var markPattern = regexp.MustCompile(`^\\?[^\pL\pN]`)
+
+// sharedMarkPattern matches the footnotes that apply to every table, unlike the symbols of a heat map.
+var sharedMarkPattern = regexp.MustCompile(`^(\\[*\[]|[≥≤≈†‡§])`)

@@ -122,7 +122,7 @@ func Legend(t *view.FaultTable) []string {
 func SymbolNotes(t *view.FaultTable) []string { return append(markNotes(t), LetterNotes(t)...) }
 
 // Precision says which differences the table can show.
-func Precision(t *view.FaultTable) []string { return append(significance(t), accuracy(t)...) }
+func Precision(t *view.FaultTable) []string { return append(significance(t), Accuracy(t)...) }
 
 func markNotes(t *view.FaultTable) (notes []string) {
 	for _, trait := range Traits(Cells(t)...) {
@@ -206,9 +206,9 @@ func significance(t *view.FaultTable) []string {
 	return nil
 }
 
-// accuracy says how far the medians may be from the truth. The errors of many short outages add up, so such cells are
+// Accuracy says how far the medians may be from the truth. The errors of many short outages add up, so such cells are
 // stated apart.
-func accuracy(t *view.FaultTable) []string {
+func Accuracy(t *view.FaultTable) []string {
 	const fewOutages = 4
 	var usual, worst float64
 	rough := 0

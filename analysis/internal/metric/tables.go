@@ -15,7 +15,7 @@ const (
 	MessageFaultTable                     // Messages by fault
 	AccessTable                           // Latency of reads and writes
 	BaselineAccessTable                   // the same before the first fault
-	FaultAccessTable                      // the same during each fault
+	FaultAccessTable                      // the same during each fault, which continues the next table
 	FaultLatencyTable                     // Latency during each fault
 )
 

@@ -33,7 +33,7 @@ func BoardChart(r *section.Report) []plot.Chart {
 	}
 	c := plot.Bars(panels)
 	c.Name, c.Title = "bars", b.Title
-	c.Caption = strings.Join(append(b.Notes, b.Harmless), " ")
+	c.Caption = strings.Join(slices.Concat(b.Notes, b.Legend, []string{b.Harmless}), " ")
 	return optional(c, len(panels) > 0)
 }
 

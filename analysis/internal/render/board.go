@@ -16,13 +16,13 @@ import (
 // A board is the bar chart of a page: the downtime of each system under each fault on
 // one axis, and then the latency without faults.
 type board struct {
-	Title        string
-	Ranking      []string
-	Harmless     string  // a sentence on the faults that caused no outage, and so have no panel
-	Panels, More []panel // the panels in More are collapsed at first
-	Notes        []string
-	LostWrites   bool // some panels have a column for lost writes
-	NameWidth    int  // width of the system names, in characters
+	Title         string
+	Ranking       []string
+	Harmless      string  // a sentence on the faults that caused no outage, and so have no panel
+	Panels, More  []panel // the panels in More are collapsed at first
+	Notes, Legend []string
+	LostWrites    bool // some panels have a column for lost writes
+	NameWidth     int  // width of the system names, in characters
 }
 
 // A panel has a bar for each system.
@@ -115,7 +115,7 @@ func boardOf(run *view.Run, summaries []analysis.Summary) board {
 	scaleLatency(latencies)
 	all := append(faults, latencies...)
 	b.Panels, b.More = all[:min(len(all), unfoldedPanels)], all[min(len(all), unfoldedPanels):]
-	b.Notes = append(b.Notes, legend(cells)...)
+	b.Legend = legend(cells)
 	return b
 }
 

@@ -19,6 +19,7 @@ type firstScreen struct {
 	Table    *htmlTable
 
 	// The picture is one of these.
+	Trial    *trialView
 	Timeline *overview
 	HeatMap  *htmlTable
 	Figure   *figure
@@ -74,8 +75,7 @@ func linesOf(all []section.Message) (lines int) {
 	return lines
 }
 
-// Stacked reports whether the table goes above the picture. Otherwise it goes beside the picture or, if it is too
-// wide for that, below it.
+// Stacked reports whether the table goes above the picture. Otherwise it goes beside the picture, if both fit.
 func (f firstScreen) Stacked() bool {
 	if f.Table == nil {
 		return true
@@ -96,10 +96,10 @@ func (f firstScreen) Stacked() bool {
 	return lines <= screenLines
 }
 
-// ConditionsFollowTable reports whether the conditions go below the table. They go below a timeline, and below any
-// picture that is beside a long table. Other pictures end in a caption or notes, which would hide them.
+// ConditionsFollowTable reports whether the conditions go below the table. If that is long, they go below the picture
+// beside it.
 func (f firstScreen) ConditionsFollowTable() bool {
-	return f.Table != nil && f.Timeline == nil && len(f.Table.Rows) <= timelineLines
+	return f.Table != nil && len(f.Table.Rows) <= timelineLines
 }
 
 // Caveats is the one line into which the warnings are folded.
@@ -134,50 +134,43 @@ func takeTable(from *[]htmlTable, heatMap bool) *htmlTable {
 	return &t
 }
 
-// dropRepeatedNotes leaves each note only under the first of the unfolded tables that have it.
-func (f *firstScreen) dropRepeatedNotes(below []htmlTable) {
-	all := []*htmlTable{f.Table, f.HeatMap}
-	for i := range below {
-		all = append(all, &below[i])
-	}
-	var seen []string
-	for _, t := range all {
-		if t != nil && !t.Long() {
-			t.Notes = slices.DeleteFunc(t.Notes, func(n string) bool { return slices.Contains(seen, n) })
-			seen = append(seen, t.Notes...)
-		}
-	}
-}
-
 // An overview shows the throughput of several trials on one time axis.
 type overview struct {
 	Strips    []trialView
 	Timelines int // of how many they are a selection; a trial has one for each of its parts
 }
 
-// overviewOf draws a strip for each of the first trials. It returns nil if there are none.
-func overviewOf(trials []trialView, of int) *overview {
-	if len(trials) == 0 {
-		return nil
+// leadWithTimelines moves a lone unfolded trial to the first screen. Of several, it moves their charts of requests,
+// which it takes from the first trial of each system if all are folded. The page has that many timelines in all.
+func (p *page) leadWithTimelines(timelines int) {
+	if len(p.Trials) == 1 {
+		p.First.Trial, p.Trials = &p.Trials[0], nil
+		return
 	}
-	o := &overview{Timelines: of}
+	trials := slices.Clone(p.Trials)
+	for i := range p.Trials {
+		p.Trials[i].Tracks = p.Trials[i].Tracks[1:]
+	}
+	for _, g := range p.Groups {
+		if len(p.Trials) == 0 {
+			trials = append(trials, g.Trials[0])
+		}
+	}
+	if len(trials) == 0 {
+		return
+	}
+	o := &overview{Timelines: timelines}
 	sameBand := func(a, b plot.TrackBand) bool { return a.Step.Fault == b.Step.Fault && math.Abs(a.Left-b.Left) < 1 }
 	for i, t := range trials[:min(len(trials), plot.ManySystems)] {
 		rate := t.Tracks[0]
-		last := t.Tracks[len(t.Tracks)-1] // it has the time axis
-		// A lone trial leaves room for its nodes, which show an outage that too few requests ran into.
-		if len(trials) == 1 && len(last.Rows) > 1 && len(last.Rows) <= timelineLines {
-			t.Tracks = []plot.Track{rate, last}
-		} else {
-			rate.X = last.X
-			t.Tracks = []plot.Track{rate}
-		}
+		rate.X = t.Tracks[len(t.Tracks)-1].X // only the last has the time axis
+		t.Tracks = []plot.Track{rate}
 		if i > 0 && slices.EqualFunc(slices.Concat(t.Bands...), slices.Concat(trials[i-1].Bands...), sameBand) {
 			t.Bands = nil // the strip above names them
 		}
 		o.Strips = append(o.Strips, t)
 	}
-	return o
+	p.First.Timeline = o
 }
 
 // Mark is the mark of a trial whose results cannot be relied on.

@@ -191,8 +191,11 @@ func (d *document) addBars(h *htmlTable, t *section.Table, column int) {
 	}
 }
 
+// longTable is the most rows that a page shows of a table without folding it.
+const longTable = 40
+
 // Long reports whether the table is collapsed until the reader expands it.
-func (t htmlTable) Long() bool { return len(t.Rows) > 40 && !t.HeatMap }
+func (t htmlTable) Long() bool { return len(t.Rows) > longTable && !t.HeatMap }
 
 func (d *document) tables(tables ...section.Table) (all []htmlTable) {
 	kinds := [...]string{section.Name: "word", section.Number: "figure", section.Prose: "prose"}

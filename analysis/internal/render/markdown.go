@@ -113,6 +113,26 @@ func (m *Markdown) table(level int, t *section.Table) {
 	}
 }
 
+// fold hides what write adds until the reader opens it. The title is HTML.
+func (m *Markdown) fold(title string, write func()) {
+	fmt.Fprintf(&m.out, "<details>\n<summary>%s</summary>\n\n", title)
+	write()
+	m.out.WriteString("</details>\n\n")
+}
+
+// takeDefinitions removes the notes that only define columns, and returns those of each table as one message.
+func takeDefinitions(parts []section.Part) (all []section.Message) {
+	for _, p := range parts {
+		for i, t := range p.Tables {
+			notes, definitions := t.SplitNotes()
+			if p.Tables[i].Notes = notes; len(definitions) > 0 {
+				all = append(all, section.Message{Label: t.Title, Text: strings.Join(definitions, " ")})
+			}
+		}
+	}
+	return all
+}
+
 // RunMarkdown renders tables.md.
 func RunMarkdown(r *section.Report) ([]byte, error) {
 	m := NewMarkdown(r.Title())
@@ -121,12 +141,20 @@ func RunMarkdown(r *section.Report) ([]byte, error) {
 	if r.LeadsWithFaultTable() {
 		output = section.ShortMarkdown
 	}
-	opening, rest := section.Opening(r.Parts(output))
+	opening, rest := section.Opening(explainOnce(r.Parts(output)))
+	details, _ := slices.BinarySearchFunc(rest, section.Details, func(p section.Part, at section.Place) int { return int(p.Place - at) })
+	definitions := takeDefinitions(slices.Concat(opening, rest[:details]))
 	m.Messages(s.Headline...)
 	m.Parts(section.Part{Tables: thresholds})
 	m.Parts(opening...)
 	m.Messages(slices.Concat(s.Context, s.Conditions, s.Warnings, r.YearMessages())...)
-	m.Parts(rest...)
+	m.Parts(rest[:details]...)
+	if len(definitions) > 0 {
+		m.fold("Definitions", func() { m.Messages(definitions...) })
+	}
+	if details < len(rest) {
+		m.fold("All metrics", func() { m.Parts(rest[details:]...) })
+	}
 	if output == section.ShortMarkdown {
 		m.Messages(section.Message{Text: "The details of each fault, system and injection are in " + results.ReportFile + "."})
 	}

@@ -24,7 +24,7 @@ type page struct {
 
 	Context, Years []section.Message
 	Board          board
-	BoardBelow     bool     // the tables at the top already show the values of the board
+	BoardFolded    bool     // the tables at the top already show the values of the board
 	Method         []string // explains how a comparison was computed
 	Lead           []htmlTable
 	LeadFigures    []figure
@@ -35,8 +35,9 @@ type page struct {
 	Problems       []htmlTable
 	Allowed        []violation // anomalies that the system does not rule out, so no check has failed
 
-	Trials []trialView
-	Groups []trialGroup
+	Trials         []trialView
+	Groups         []trialGroup
+	LatencyFigures []figure
 
 	Faults, Systems []pagePart
 	Details         []htmlTable
@@ -97,15 +98,17 @@ func leadPage(r *section.Report, parts []section.Part) *page {
 	// Omit the bar chart for a saturation search or a sweep of election timeouts or of retries, where its many bars
 	// would obscure the main result.
 	isSweep := sweep.Find(r.Run, sweep.Timeouts) != nil || sweep.Find(r.Run, sweep.Retries) != nil
-	if r.Run.Purpose == view.Measurement && r.Search == nil && !isSweep {
+	if r.Run.Purpose == view.Measurement && r.Search == nil && !isSweep && len(r.Run.Systems) > 1 {
 		p.Board = boardOf(r.Run, r.Summaries)
-		p.BoardBelow = !slices.ContainsFunc(p.Lead, func(t htmlTable) bool { return t.bars && t.Long() }) || r.LeadsWithFaultTable()
+		p.BoardFolded = !slices.ContainsFunc(p.Lead, func(t htmlTable) bool { return t.bars && t.Long() }) || r.LeadsWithFaultTable()
+		if p.BoardFolded {
+			p.Board.Legend = nil
+		}
 	}
 	p.First.Table = takeTable(&p.Lead, false)
 	if r.NeedsHeatMap() && len(answerCharts(r)) == 0 {
 		p.First.HeatMap = takeTable(&p.Lead, true)
 	}
-	p.First.dropRepeatedNotes(p.Lead)
 	return p
 }
 
@@ -141,7 +144,7 @@ func subtitle(r *section.Report) string {
 
 // RunPage renders report.html. It reads node logs from the results directory, unless dir is empty.
 func RunPage(r *section.Report, dir string) ([]byte, error) {
-	parts, all := r.Parts(section.Page), r.Summaries
+	parts, all := explainOnce(r.Parts(section.Page)), r.Summaries
 	p := leadPage(r, parts)
 	p.Years, p.Environment, p.Libraries = r.YearMessages(), r.Environment(), p.tables(section.Libraries(r.Manifest.Versions))
 	p.Command, p.Scenario = r.Manifest.CommandLine(), r.Manifest.Scenario
@@ -156,7 +159,9 @@ func RunPage(r *section.Report, dir string) ([]byte, error) {
 			if few {
 				x.Figures = p.figures([]plot.Chart{plot.EpisodeStrips(all, *part.Step)}, section.Episode, section.Outage, section.Deadline)
 			}
-			p.Faults = append(p.Faults, x)
+			if len(x.Figures)+len(x.Tables) > 0 {
+				p.Faults = append(p.Faults, x)
+			}
 		case section.Systems:
 			s := systems[slices.Index(r.Run.Cells, part.System)]
 			x := pagePart{ID: fmt.Sprint("system-", s.Index+1), Title: part.Title, System: part.System.Base(), Tint: s.Tint(), Tables: p.tables(part.Tables...)}
@@ -187,7 +192,7 @@ type Live struct {
 func NewLive(r *section.Report) *Live {
 	l := &Live{page: *newPage(r.Title(), nil), done: r.Summaries}
 	if len(r.Summaries) > 0 {
-		l.page = *leadPage(r, r.Parts(section.Live))
+		l.page = *leadPage(r, explainOnce(r.Parts(section.Live)))
 	}
 	l.page.Live = true
 	return l
@@ -212,7 +217,7 @@ func (l *Live) Page(running *analysis.Summary, status string) ([]byte, error) {
 		p.Trials = append(p.Trials, t)
 	}
 	if p.First.HeatMap == nil {
-		p.First.Timeline = overviewOf(p.Trials, len(p.Trials))
+		p.leadWithTimelines(len(p.Trials))
 	}
 	return p.execute("page.html", &p)
 }
@@ -233,7 +238,7 @@ func ProjectionPage(ps []*project.Projection) ([]byte, error) {
 		conditions += "; modelled outages are in simulated time"
 	}
 	p.First.Conditions = []section.Message{{Label: "Conditions", Text: conditions}}
-	for _, part := range section.ProjectionParts(ps) {
+	for _, part := range explainOnce(section.ProjectionParts(ps)) {
 		switch tables := p.tables(part.Tables...); part.Place {
 		case section.Lead:
 			p.Lead = tables
@@ -244,7 +249,6 @@ func ProjectionPage(ps []*project.Projection) ([]byte, error) {
 		}
 	}
 	p.First.Table = takeTable(&p.Lead, false)
-	p.First.dropRepeatedNotes(p.Lead)
 	p.setFirstFigure(illustration{Chart: plot.Downtime(ps)}, min(chartLines, 2*len(ps)+2))
 	return p.execute("projection.html", p)
 }

@@ -87,7 +87,7 @@ const trackOf = figure => known.get(figure) || known.set(figure, new Track(figur
 class Face {
   constructor(area) {
     const d = area.dataset, [x, y, width, height] = ['x', 'y', 'width', 'height'].map(a => +area.getAttribute(a));
-    Object.assign(this, { area, figure: area.closest('figure'), from: +d.from, to: +d.to, box: { x, y, width, height }, of: all('.track', document.querySelector(`[data-trial="${CSS.escape(d.trial)}"].trial`) || area).map(trackOf) });
+    Object.assign(this, { area, figure: area.closest('figure'), from: +d.from, to: +d.to, box: { x, y, width, height }, of: all(`[data-trial="${CSS.escape(d.trial)}"].trial .track`).map(trackOf) });
     this.hand = document.createElementNS(area.namespaceURI, 'path');
     this.hand.setAttribute('class', 'hand');
     area.before(this.hand);

@@ -22,41 +22,30 @@ func answerCharts(r *section.Report) (charts []illustration) {
 	return append(charts, illustrate(plot.Sweeps(all))...)
 }
 
-// addPictures puts the chart that fits the run on the first screen, and the other main charts below it.
+// addPictures puts the chart that fits the run on the first screen, and the other main charts below it. Those of the
+// latency follow the timelines.
 func (p *page) addPictures(r *section.Report) {
 	run, all := r.Run, r.Summaries
 	charts := answerCharts(r)
-	lines := chartLines
-	if len(charts) > 0 {
-		lines = sweepLines
-	}
-	// Without faults, nothing happens over time to a cluster that nines started.
-	chartLeads := len(charts) > 0 || len(run.Faults) == 0 && !run.External()
-	shared := run.Any(func(f *results.Facts) bool { return f.Shared != nil })
-	if len(p.Trials) > 0 && !shared && !run.Untimed() {
-		latency := append([]plot.Chart{plot.Percentiles(all)}, optional(plot.Histogram(all))...)
-		charts = append(charts, illustrate(latency, section.ResponseTime)...)
+	var latency []illustration
+	if len(p.Trials) > 0 && !run.Any(func(f *results.Facts) bool { return f.Shared != nil }) && !run.Untimed() {
+		latency = illustrate(append([]plot.Chart{plot.Percentiles(all)}, optional(plot.Histogram(all))...), section.ResponseTime)
 	}
 	switch {
 	case p.First.HeatMap != nil || len(all) > 0 && run.Untimed():
-	case chartLeads && len(charts) > 0:
-		p.setFirstFigure(charts[0], lines)
+	case len(charts) > 0:
+		p.setFirstFigure(charts[0], sweepLines)
 		charts = charts[1:]
+	case len(latency) > 0 && len(run.Faults) == 0 && !run.External(): // nothing happens over time to such a cluster
+		p.setFirstFigure(latency[0], chartLines)
+		latency = latency[1:]
 	default:
-		p.First.Timeline = overviewOf(p.leadingTrials(), len(all))
+		p.leadWithTimelines(len(all))
 	}
 	for _, c := range charts {
 		p.LeadFigures = append(p.LeadFigures, p.figure(c, plot.Wide))
 	}
-}
-
-// leadingTrials returns the unfolded trials or, if all are folded, the first of each system.
-func (p *page) leadingTrials() (trials []trialView) {
-	if len(p.Trials) > 0 {
-		return p.Trials
+	for _, c := range latency {
+		p.LatencyFigures = append(p.LatencyFigures, p.figure(c, plot.Wide))
 	}
-	for _, g := range p.Groups {
-		trials = append(trials, g.Trials[0])
-	}
-	return trials
 }

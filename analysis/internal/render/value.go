@@ -58,7 +58,9 @@ func Format(t *section.Table) Grid {
 		}
 		g.Headings = append(g.Headings, heading)
 	}
-	g.Legend = legend(slices.Concat(t.Rows...))
+	if !t.Explained {
+		g.Legend = legend(slices.Concat(t.Rows...))
+	}
 	return g
 }
 

@@ -15,63 +15,6 @@ import (
 	"nines/results/measure/faultexpr"
 )
 
-func worstOf(windows []availability.Worst, length time.Duration) metric.Sample {
-	if w, ok := analysis.WorstAt(windows, length); ok {
-		return metric.Of(w.Ratio)
-	}
-	return metric.None()
-}
-
-func userWindows(r *Report) Table {
-	var shown []metric.Metric
-	for _, length := range []time.Duration{time.Minute, 10 * time.Second, time.Second} {
-		m := metric.UserUptime.Metric().FromTrial(func(s *analysis.Summary) metric.Sample { return worstOf(s.Windows.Users, length) })
-		m.Join = metric.WorstWindow
-		shown = append(shown, m)
-	}
-	t := bySystem(r, "User-uptime in the worst window", shown)
-	for i, heading := range []string{"worst 60 s", "worst 10 s", "worst 1 s"} {
-		t.Columns[1+i].Heading = heading
-	}
-	return t.pruned()
-}
-
-// byKind shows whether reads were served while writes were not, or the other way round.
-func byKind(r *Report) Table {
-	columns := func(kind string) []metric.Metric {
-		of := func(id metric.ID, read func(*analysis.KindOut) metric.Sample) metric.Metric {
-			return id.Metric().OfKind(kind).FromTrial(func(s *analysis.Summary) metric.Sample {
-				if at := slices.IndexFunc(s.ByKind, func(k analysis.KindOut) bool { return k.Kind == kind }); at >= 0 {
-					return read(&s.ByKind[at])
-				}
-				return metric.Inapplicable()
-			})
-		}
-		return []metric.Metric{
-			of(metric.IntervalAvailability, func(k *analysis.KindOut) metric.Sample { return metric.Of(k.IntervalAvailability) }),
-			of(metric.UserUptime, func(k *analysis.KindOut) metric.Sample { return metric.Of(k.UserUptime) }),
-			of(metric.EquivalentDowntime, func(k *analysis.KindOut) metric.Sample { return metric.Of(k.Downtime) }),
-			of(metric.TotalDowntime, func(k *analysis.KindOut) metric.Sample { return metric.OutageTime(&k.Gaps) }),
-			of(metric.SLOOutage, func(k *analysis.KindOut) metric.Sample { return metric.OutageTime(&k.SLO) }),
-		}
-	}
-	t := newTable("Availability by operation", 2, nameColumn("system"), nameColumn("operation"))
-	t.addColumns(EstimateOnly, columns(""))
-	for _, s := range r.Run.Cells {
-		var kinds []string
-		for _, trial := range s.Trials {
-			for _, k := range trial.ByKind {
-				kinds = appendNew(kinds, k.Kind)
-			}
-		}
-		for _, kind := range kinds {
-			t.addValues(s, columns(kind), systemCell(s), text(kind))
-		}
-	}
-	t.noteTotals(r.Run)
-	return t.pruned()
-}
-
 // A requestSubset is a subset of a trial's requests: of one kind, to one node, or in one phase.
 type requestSubset struct{ kind, node, phase string }
 
@@ -105,7 +48,12 @@ func (p requestSubset) totals() []metric.Metric {
 
 func (p requestSubset) windows() []metric.Metric {
 	worst := func(id metric.ID, length time.Duration) metric.Metric {
-		return p.metric(id, func(x *availability.Share) metric.Sample { return worstOf(x.Worst, length) })
+		return p.metric(id, func(x *availability.Share) metric.Sample {
+			if w, ok := analysis.WorstAt(x.Worst, length); ok {
+				return metric.Of(w.Ratio)
+			}
+			return metric.None()
+		})
 	}
 	return append(p.totals(), worst(metric.Worst10s, 10*time.Second), worst(metric.Worst1s, time.Second), worst(metric.Worst100ms, 100*time.Millisecond))
 }

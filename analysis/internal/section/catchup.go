@@ -60,7 +60,7 @@ func catchUpTable(run *view.Run) Table {
 		}
 		return true
 	})
-	t.Inline = true
+	t.Inline, t.detail = true, !hasSlowCatchUp(run)
 	t.Notes = nil // the table of faults has them
 	first := t.Keys + 1
 	for i := range shown {
@@ -85,18 +85,9 @@ func catchUpTable(run *view.Run) Table {
 		t.note(fmt.Sprintf("The log position of a replica was unknown for up to %s in one injection, so the times may be that much longer.", millis(unknown)))
 	}
 	if resolution > 0 {
-		t.note(fmt.Sprintf("The end of a catch-up is accurate to within %s.", millis(analysis.MS(humanize.RoundUp(resolution, 2)))))
+		t.define(fmt.Sprintf("The polls of the log positions give these times a resolution of %s.", millis(analysis.MS(humanize.RoundUp(resolution, 2)))))
 	}
 	return t
-}
-
-// catchUpParts makes the table a detail unless some catch-up was slow.
-func catchUpParts(r *Report) []Part {
-	p := Part{Tables: []Table{catchUpTable(r.Run)}}
-	if !hasSlowCatchUp(r.Run) {
-		p.Place = Details
-	}
-	return []Part{p}
 }
 
 // catchUpOverview is the table for a summary, which has it only if some catch-up was slow.

@@ -118,28 +118,6 @@ func downtimeDistribution(r *Report) Table {
 	return t.pruned()
 }
 
-func lostWrites(r *Report) Table {
-	if hasMessages(r.Run) {
-		return Table{}
-	}
-	t := faultDetails(r, "Lost writes", metrics(metric.LostWrites, metric.MissedReads), nil)
-	t.define("Totals over n injections. Each probe writes a key of its own, and every key is read back at the end.")
-	for _, s := range byBase(r.Run) {
-		var waivers []string
-		for _, trial := range s.Trials {
-			for _, c := range trial.Checks {
-				if c.Name == "durable" && c.Waiver != "" {
-					waivers = appendNew(waivers, c.Waiver)
-				}
-			}
-		}
-		if len(waivers) > 0 {
-			t.note("A lost write is not a violation for " + s.Name + ": " + withFullStop(waivers[0]))
-		}
-	}
-	return t
-}
-
 func realAgainstVirtual(r *Report) Table {
 	if !r.Run.Any(func(f *results.Facts) bool { return f.Virtual }) && r.OtherRun == "" {
 		return Table{}
@@ -179,32 +157,14 @@ func RealAgainstVirtual(set episodes.Set) Table {
 // listedEpisodes is the maximum number of episodes that a table lists per system.
 const listedEpisodes = 50
 
-// faultParts returns one part of the report for each step of the fault schedule, with tables of its
-// outcomes and its individual injections.
+// faultParts returns one part of the report for each step of the fault schedule. It has tables only if the step
+// consists of stages or of planned operations.
 func faultParts(r *Report) (parts []Part) {
 	for _, step := range r.Run.Steps() {
-		tables := slices.Concat(
-			[]Table{stageTimeline(r.Run, step), outcomes(r.Run, step)},
-			operationSteps(r.Run, step),
-			[]Table{everyOperation(r.Run, step), everyEpisode(r.Run, step), typicalEpisodeByNode(r.Run, step), evidence(r.Run, step)},
-		)
+		tables := slices.Concat([]Table{stageTimeline(r.Run, step)}, operationSteps(r.Run, step), []Table{everyOperation(r.Run, step)})
 		parts = append(parts, Part{Title: "Fault " + step.Letter + ": " + step.Name(), Step: &step, Tables: tables})
 	}
 	return parts
-}
-
-func outcomes(run *view.Run, step view.Step) Table {
-	t := newTable("Outcome", 1, nameColumn("system"), proseColumn("outcome"))
-	for _, s := range run.Cells {
-		in := s.Select(step.Is)
-		if in.Unsupported != "" {
-			t.add(systemCell(s), text("n/a: "+in.Unsupported))
-		} else if c := outcomeCell(in, true); c.Text != "" {
-			t.add(systemCell(s), c)
-		}
-	}
-	t.note("The outcome is that of reads or writes, whichever was down for longer. T is the election timeout.")
-	return t
 }
 
 // outcomeCell summarises the outcomes of some injections.
@@ -221,32 +181,33 @@ func outcomeCell(in view.Injections, leaderChanges bool) Cell {
 	return text(episodes.SumUp(all).String()).with(status)
 }
 
-// eachListed calls visit for up to [listedEpisodes] injections of a fault step per system, and adds a
-// note on how many were omitted.
+// eachListed calls visit for up to [listedEpisodes] injections of a fault step per system.
 func (t *Table) eachListed(run *view.Run, step view.Step, visit func(*metric.Episode)) {
-	unlisted := 0
 	for _, s := range run.Cells {
 		all := s.Select(step.Is).Episodes
-		unlisted += max(0, len(all)-listedEpisodes)
+		if len(all) > listedEpisodes {
+			t.note(fmt.Sprintf("These are the first %d episodes of each fault and system; %s has all of them.", listedEpisodes, results.EpisodesFile))
+		}
 		for i := range all[:min(len(all), listedEpisodes)] {
 			visit(&all[i])
 		}
 	}
-	if unlisted > 0 {
-		t.note(fmt.Sprintf("These are the first %d episodes of each system; the other %d are in %s.", listedEpisodes, unlisted, results.EpisodesFile))
-	}
 }
 
-func everyEpisode(run *view.Run, step view.Step) Table {
-	shown := metrics(metric.NewLeader, metric.Downtime, metric.WriteDowntime, metric.ReadDowntime, metric.SuccessRatio, metric.LatencyP99, metric.ErrorRate, metric.Recovery)
-	if run.Any(record.ReportsDoubt) {
-		shown = append(shown, metrics(metric.InDoubtMax, metric.LockedKeys)...)
+// byEpisode has a row for each injection. The function cells returns what follows the fault, the trial and the time.
+func byEpisode(run *view.Run, title string, cells func(*Table, *metric.Episode) []Cell) Table {
+	t := newTable(title, 3, nameColumn("fault"), nameColumn("trial"), numberColumn("injected at"))
+	for _, step := range run.Steps() {
+		t.eachListed(run, step, func(e *metric.Episode) {
+			t.add(append([]Cell{text(step.Name()), trialCell(e.Trial), exact(metric.Milliseconds, e.Start)}, cells(&t, e)...)...)
+		})
 	}
-	shown = named(run, shown...)
-	t := newTable("Every episode", 2, nameColumn("trial"), numberColumn("injected at"), nameColumn("nodes"))
-	t.addColumns(EstimateOnly, shown)
-	t.eachListed(run, step, func(e *metric.Episode) {
-		t.addValues(view.Injections{Episodes: []metric.Episode{*e}}, shown, trialCell(e.Trial), exact(metric.Milliseconds, e.Start), text(e.Targets))
+	return t
+}
+
+// everyEpisode says what each injection hit, how it ended, and what shows that it took effect.
+func everyEpisode(r *Report) Table {
+	t := byEpisode(r.Run, "Every episode", func(t *Table, e *metric.Episode) []Cell {
 		if e.Error != "" {
 			t.note(fmt.Sprintf("%s: the injection failed: %s.", TrialName(e.Trial), e.Error))
 		}
@@ -258,42 +219,45 @@ func everyEpisode(run *view.Run, step view.Step) Table {
 				t.note(fmt.Sprintf("%s: during an outage of %s, the load generator itself was up to %s late.", TrialName(e.Trial), millis(g.Length), millis(g.Lag)))
 			}
 		}
-	})
-	return t.pruned()
-}
-
-func evidence(run *view.Run, step view.Step) Table {
-	t := newTable("Evidence that the fault took effect", 2, nameColumn("trial"), numberColumn("injected at"), proseColumn("evidence"))
-	t.eachListed(run, step, func(e *metric.Episode) {
-		seen := text(e.Evidence)
-		if len(e.Stages) > 0 {
-			seen = text("every stage had an effect")
+		evidence := text(e.Evidence)
+		switch {
+		case e.Evidence == "":
+			evidence = Cell{Text: "none: the fault had no effect", Severity: view.Warning}
+		case len(e.Stages) > 0:
+			evidence = text("every stage had an effect")
 		}
-		if e.Evidence == "" {
-			seen = Cell{Text: "none: the fault had no effect", Severity: view.Warning}
-		}
-		t.add(trialCell(e.Trial), exact(metric.Milliseconds, e.Start), seen)
+		return []Cell{text(e.Targets), outcomeCell(view.Injections{Episodes: []metric.Episode{*e}}, true), evidence}
 	})
+	t.Columns = append(t.Columns, nameColumn("nodes"), proseColumn("outcome"), proseColumn("evidence"))
+	for _, step := range r.Run.Steps() {
+		for _, s := range r.Run.Cells {
+			if why := s.Select(step.Is).Unsupported; why != "" {
+				t.add(text(step.Name()), systemCell(s), text(""), text(""), text("n/a: "+why), text(""))
+			}
+		}
+	}
+	t.define("The outcome is that of reads or writes, whichever was down for longer. T is the election timeout. The evidence shows that the fault took effect.")
 	return t
 }
 
-func typicalEpisodeByNode(run *view.Run, step view.Step) Table {
-	outage, slo := numberColumn("").defined(Outage.Term()), metricColumn(metric.SLOOutage.Metric())
-	t := newTable("Longest outage of each node in the median episode", 2, nameColumn("system"), nameColumn("node"),
-		outage.headed("before healing"), outage.headed("after healing"), slo.headed("SLO outage before healing"), slo.headed("SLO outage after healing"))
-	for _, s := range run.Cells {
-		used, status := s.Select(step.Is).Used()
-		if len(used) == 0 {
-			continue
-		}
-		for _, n := range view.TypicalEpisode(used).ByNode {
-			cells := []Cell{systemCell(s), text(n.Node)}
-			for _, g := range []analysis.Outage{n.Inject.Gap, n.Heal.Gap, n.Inject.SLO, n.Heal.SLO} {
-				v := view.Single(metric.Milliseconds, metric.Observed(g.Length, g.Censored))
-				cells = append(cells, value(v).with(status))
-			}
-			t.add(cells...)
-		}
+// episodeMetrics has the values behind the medians of the tables by fault. If no fault was injected twice into a system,
+// it would only repeat them.
+func episodeMetrics(r *Report) Table {
+	if !slices.ContainsFunc(r.Run.Systems, func(s *view.System) bool {
+		return slices.ContainsFunc(r.Run.Faults, func(f view.Fault) bool { return len(s.Under(f).Episodes) > 1 })
+	}) {
+		return Table{}
 	}
+	shown := named(r.Run, metrics(metric.NewLeader, metric.Downtime, metric.WriteDowntime, metric.ReadDowntime, metric.SuccessRatio, metric.LatencyP99, metric.ErrorRate, metric.Recovery)...)
+	if r.Run.Any(record.ReportsDoubt) {
+		shown = append(shown, metrics(metric.InDoubtMax, metric.LockedKeys)...)
+	}
+	t := byEpisode(r.Run, "Metrics of every episode", func(_ *Table, e *metric.Episode) (cells []Cell) {
+		for _, m := range shown {
+			cells = append(cells, value(view.Injections{Episodes: []metric.Episode{*e}}.Value(m)))
+		}
+		return cells
+	})
+	t.addColumns(EstimateOnly, shown)
 	return t.pruned()
 }

@@ -42,7 +42,6 @@ const (
 	Dependencies
 	Validity
 	InDoubt
-	SteadyState
 	BurnRate
 	FaultTolerance
 	Knee
@@ -65,7 +64,6 @@ var concepts = [...]Term{
 	Dependencies:   {"dependencies", "Dependency cycle", "What transactions read and wrote shows which must precede which: write-write (ww), write-read (wr) and read-write (rw) dependencies, session order and real-time order. If these form a cycle, no serial order explains the history (Adya, MIT 1999; Elle, VLDB 2020)."},
 	Validity:       {"validity", "Validity checks (gates)", "Tests of the measurement, not of the system: the load generator kept its schedule, every request is accounted for, each fault took effect, the baseline was healthy and there are enough samples. A trial that fails one is invalid, but only the values that the check could have changed by more than 10% are marked. A check that warns has passed."},
 	InDoubt:        {"in-doubt", "In doubt", "A participant in atomic commit is in doubt when it has prepared a transaction and does not know its outcome, so the keys stay locked. It is counted once it lasts a heartbeat interval."},
-	SteadyState:    {"steady-state", "Steady state", "The period from the end of the warm-up, as found by the MSER-5 rule on throughput and latency, to the first fault. It is the baseline for recovery."},
 	BurnRate:       {"burn-rate", "Burn-rate alerts", "The multi-window, multi-burn-rate rules of the Site Reliability Workbook (2018), chapter 5. Their windows of 1 h, 6 h and 3 days are scaled by one factor, so that the longest is the measured period."},
 	FaultTolerance: {"fault-tolerance", "Fault tolerance", "For each number of killed nodes and each two-way network partition: whether clients could still read and write, compared with what the protocol guarantees."},
 	Knee:           {"knee", "Knee (maximum sustainable throughput)", "The highest request rate at which the p99 response time meets the SLO and the backlog does not grow. Its range covers the rates at which some trials held and others did not, and allows for the CPU time that other processes took."},

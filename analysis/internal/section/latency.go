@@ -5,33 +5,35 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
+	"nines/analysis/internal/view"
 )
 
-// latencyDetails breaks the latency down by fault and, if the workload has both, into reads and writes.
-func latencyDetails(r *Report) []Table {
-	const byAccess = "Latency of reads and writes"
-	during := func(title string, shown []metric.Metric) Table {
-		t := faultDetails(r, title+" during each fault", shown, nil)
-		t.define("Medians over n injections, of the successful requests that were scheduled while the fault was active.")
-		return t.pruned()
+// readsAndWrites reports whether the workload has both, so that their latencies differ from the overall one.
+func readsAndWrites(r *Report) bool {
+	return slices.ContainsFunc(r.Run.Trials, func(t *analysis.Summary) bool { return t.Response.Reads != nil && t.Response.Writes != nil })
+}
+
+func latencyByAccess(r *Report) Table {
+	if !readsAndWrites(r) {
+		return Table{}
 	}
-	var all []Table
-	mixed := slices.ContainsFunc(r.Run.Trials, func(t *analysis.Summary) bool {
-		return t.Response.Reads != nil && t.Response.Writes != nil
-	})
-	if mixed {
-		t := bySystem(r, byAccess, metric.AccessTable.Metrics())
-		if r.Run.HasBaseline() {
-			t = bySystem(r, byAccess+" before the first fault", metric.BaselineAccessTable.Metrics())
-		}
-		t.define("Latency counts successful requests only. Writes include swaps.")
-		all = append(all, t.pruned())
+	t := bySystem(r, "Latency of reads and writes", metric.AccessTable.Metrics())
+	if r.Run.HasBaseline() {
+		t = bySystem(r, t.Title+" before the first fault", metric.BaselineAccessTable.Metrics())
 	}
-	if anyMeasured(r.Run.Systems, metric.FaultP99) {
-		all = append(all, during("Latency", metric.FaultLatencyTable.Metrics(metric.FaultErrorRate)))
+	t.define("Latency counts successful requests only. Writes include swaps.")
+	return t.pruned()
+}
+
+func latencyByFault(r *Report) Table {
+	shown := metric.FaultLatencyTable.Metrics(metric.FaultErrorRate)
+	if readsAndWrites(r) {
+		shown = append(shown, metric.FaultAccessTable.Metrics()...)
 	}
-	if mixed {
-		all = append(all, during(byAccess, metric.FaultAccessTable.Metrics()))
+	t := faultDetails(r, "Latency during each fault", shown, nil)
+	t.define("Medians over n injections, of the successful requests that were scheduled while the fault was active.")
+	if !slices.ContainsFunc(values([]Table{t}), func(v view.Value) bool { return v.Present() && v.Unit == metric.Milliseconds }) {
+		return Table{}
 	}
-	return all
+	return t.pruned()
 }

@@ -49,7 +49,7 @@ var sections = []struct {
 	{"rounds", Lead, everywhere, measurement, several(roundsOfRun)},
 	{"products", Lead, files, measurement, tables(productVersions)},
 	{"overview", Lead, files | Live, measurement, overviewParts},
-	{"catch-up", Lead, everywhere | ShortMarkdown, measurement, catchUpParts},
+	{"catch-up", Lead, everywhere | ShortMarkdown, measurement, tables(func(r *Report) Table { return catchUpTable(r.Run) })},
 
 	{"imported", Lead, files, measurement, several(func(r *Report) []Table {
 		return []Table{derivedOutages(r.Run, reportOutages), byLabel(r.Run, reportOutages), importNotes(r)}
@@ -63,7 +63,7 @@ var sections = []struct {
 	{"speed", Details, everywhere, measurement, tables(speedTable)},
 	{"regions", Details, everywhere, measurement, tables(latencyByRegion)},
 	{"responses", Details, everywhere, measurement, tables(errorTable, noOpTable)},
-	{"latency", Details, everywhere, measurement, several(latencyDetails)},
+	{"latency", Details, everywhere, measurement, tables(latencyByAccess, latencyByFault)},
 	{"availability", Details, everywhere, measurement, tables(availabilityTable, worstWindows)},
 	{"failover", Details, everywhere, measurement, tables(Failover, recovery)},
 	{"after-healing", Details, everywhere | ShortMarkdown, measurement, tables(afterHealing)},
@@ -72,11 +72,10 @@ var sections = []struct {
 	{"by-shard", Details, files, measurement, tables(downtimeOfNodeShards, downtimeByFaultAndShard)},
 	{"by-node", Details, files, measurement, tables(downtimeByNode)},
 	{"incidents", Details, everywhere | ShortMarkdown, measurement, tables(incidents)},
-	{"lost-writes", Details, everywhere, measurement, tables(lostWrites, messagesByFault)},
+	{"messages", Details, everywhere, measurement, tables(messagesByFault)},
 	{"watchers", Details, everywhere, measurement, tables(watchersByFault, watchersByNode)},
 	{"simulated", Details, everywhere | ShortMarkdown, measurement, tables(realAgainstVirtual)},
-	{"breakdown", Details, files, measurement, tables(userWindows, byKind, byKindAndNode, byNodeDuringFaults)},
-	{"steady-state", Details, files, measurement, tables(steadyState)},
+	{"breakdown", Details, files, measurement, tables(byKindAndNode, byNodeDuringFaults)},
 	{"alerts", Details, files, measurement, tables(burnRateAlerts)},
 	{"in-doubt", Details, everywhere, measurement, tables(inDoubt)},
 	{"cost", Details, everywhere, measurement, tables(cost)},
@@ -84,6 +83,7 @@ var sections = []struct {
 	{"configuration", Details, files, []view.Purpose{view.Measurement, view.ToleranceMap}, tables(configuration)},
 	{"warnings", Details, files, nil, tables(validityWarnings)},
 	{"trials", Details, files | ShortMarkdown, nil, tables(everyTrial)},
+	{"episodes", Details, files, measurement, tables(everyEpisode, episodeMetrics)},
 
 	{"faults", Faults, files, measurement, faultParts},
 	{"systems", Systems, Page, measurement, systemParts},
@@ -102,9 +102,9 @@ type Place int
 const (
 	Lead     Place = iota // the main result of the run
 	Problems              // checks that failed
-	Details
-	Faults  // one part per fault step
-	Systems // one part per system
+	Details               // this place and the following ones are folded
+	Faults                // one part per fault step
+	Systems               // one part per system
 )
 
 // An Output is a bit set of renderers.
@@ -190,7 +190,10 @@ func (r *Report) Parts(output Output) (all []Part) {
 		for _, p := range s.build(r) {
 			p.Section = s.id
 			p.Place = max(p.Place, s.place) // a section may put a part further down
-			if p.Tables = nonEmpty(p.Tables...); len(p.Tables) > 0 {
+			if len(p.Tables) == 1 && p.Tables[0].detail {
+				p.Place = max(p.Place, Details)
+			}
+			if p.Tables = nonEmpty(p.Tables...); len(p.Tables) > 0 || p.Step != nil && output == Page { // a page has a chart of each step
 				all = append(all, p)
 			}
 		}

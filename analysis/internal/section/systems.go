@@ -8,7 +8,6 @@ import (
 
 	"nines/analysis"
 	"nines/analysis/internal/metric"
-	"nines/analysis/internal/number"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/speed"
 	"nines/analysis/internal/view"
@@ -40,18 +39,6 @@ func (t *Table) noteTotals(run *view.Run) {
 	}
 }
 
-// withinTrial adds the confidence interval computed within a trial, for systems that have only one
-// trial.
-func (t *Table) withinTrial(run *view.Run, column int, interval func(*analysis.Summary) number.Range) {
-	for i, s := range run.Cells {
-		if v, within := t.Rows[i][column].Value, interval(s.Trials[0]); len(s.Trials) == 1 {
-			if v.Lo, v.Hi = within.Lo, within.Hi; v.HasInterval() {
-				t.note("The interval of a single trial covers variation within that trial only.")
-			}
-		}
-	}
-}
-
 func speedTable(r *Report) Table {
 	t := bySystem(r, "Throughput and latency, including faults", metric.SpeedTable.Metrics(metric.Throughput, metric.Goodput))
 	t.define("Latency counts successful requests only. Goodput counts requests that succeeded within the deadline.")
@@ -62,12 +49,13 @@ func availabilityTable(r *Report) Table {
 	shown := metric.AvailabilityTable.Metrics(metric.SuccessRatio, metric.IntervalAvailability, metric.UserUptime,
 		metric.Outages, metric.LongestOutage, metric.TotalDowntime, metric.SLOOutage)
 	t := bySystem(r, "Availability", shown)
-	t.withinTrial(r.Run, 1, func(s *analysis.Summary) number.Range {
-		if s.SuccessBy == "" {
-			return number.Range{Lo: metric.None().Estimate}
+	for i, s := range r.Run.Cells {
+		if v, only := t.Rows[i][1].Value, s.Trials[0]; len(s.Trials) == 1 && only.SuccessBy != "" {
+			if v.Lo, v.Hi = only.SuccessRange.Lo, only.SuccessRange.Hi; v.HasInterval() {
+				t.note("The interval of a single trial covers variation within that trial only.")
+			}
 		}
-		return s.SuccessRange
-	})
+	}
 	if up := availabilityOf(r.Run); schedulesFaults(r.Run) { // the first tables leave it out
 		var cells []Cell
 		for _, s := range r.Run.Cells {
@@ -101,39 +89,12 @@ func cost(r *Report) Table {
 	shown := metric.CostTable.Metrics(metric.CPUPerOp, metric.MessagesPerOp, metric.BytesPerOp, metric.SyncsPerOp,
 		metric.ServerCPUPerOp, metric.ServerMemory, metric.LagP50, metric.LagP99, metric.Dropped)
 	t := bySystem(r, "Cost per successful request, and load generator lag", shown)
-	t.note("CPU time includes the load generator. Send lag is how late it sent a request; dropped requests were never sent.")
+	t.define("CPU time includes the load generator. Send lag is how late it sent a request; dropped requests were never sent.")
 	if r.Run.Any(func(f *results.Facts) bool { return f.WorkloadCost != nil }) {
-		t.note("Costs are those of the workload alone, without probes or faults. They were measured at the end of the trial.")
+		t.define("Costs are those of the workload alone, without probes or faults. They were measured at the end of the trial.")
 	}
 	if r.Run.Any(func(f *results.Facts) bool { return record.CostIncludesProbes(f) && results.KindOf(f).StartedCluster() }) {
 		t.note("These costs count probes as requests. For those of the workload alone, set probes.rate to 0.")
-	}
-	return t.pruned()
-}
-
-func steadyState(r *Report) Table {
-	if len(r.Run.Faults) == 0 || !r.Run.EveryKind(results.TrialKind.KnowsFaults) || !slices.ContainsFunc(r.Run.Trials, func(s *analysis.Summary) bool { return s.Steady.To > 0 }) {
-		return Table{}
-	}
-	instant := func(label string, of func(*analysis.Steady) analysis.MS) metric.Metric {
-		return metric.Metric{Unit: metric.Milliseconds, Label: label, Missing: metric.NotObserved, Join: metric.FirstPart, Trial: func(s *analysis.Summary) metric.Sample { return metric.Of(of(&s.Steady)) }}
-	}
-	t := bySystem(r, "Steady state before the first fault", []metric.Metric{
-		metric.BaselineThroughput.Metric(),
-		instant("warm-up ended at", func(s *analysis.Steady) analysis.MS { return s.Cut }),
-		instant("from", func(s *analysis.Steady) analysis.MS { return s.From }),
-		instant("to", func(s *analysis.Steady) analysis.MS { return s.To }),
-	})
-	t.Notes = nil // the notes for whole-trial values do not apply before the faults
-	for i := 2; i < len(t.Columns); i++ {
-		t.Columns[i] = t.Columns[i].defined(SteadyState.Term()).spread(EstimateOnly)
-	}
-	t.withinTrial(r.Run, 1, func(s *analysis.Summary) number.Range { return s.Steady.Rate })
-	t.define("Times count from the start of the measured period, so a negative time is within the configured warm-up.")
-	for _, s := range r.Run.Trials {
-		if s.Steady.Refused {
-			t.note(TrialName(s) + " never reached a steady state.")
-		}
 	}
 	return t.pruned()
 }

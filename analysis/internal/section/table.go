@@ -21,9 +21,10 @@ type Table struct {
 	HeatMap bool // every cell but the key has a [Heat]
 
 	CommandNote string // the one of Notes that ends in a command, which a line break would cut short
+	Explained   bool   // Notes has all that the values need, so a renderer adds no legend
 
 	definitions []string // the notes that a brief summary omits, and that a page moves to its glossary
-	detail      bool     // a brief summary omits the table
+	detail      bool     // a brief summary omits the table, and a report folds it
 }
 
 // A Column describes one column of a table.

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"nines/analysis"
-	"nines/analysis/internal/faultgrid"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/saturation"
@@ -65,10 +64,8 @@ func (r *Report) mainResult(show func(view.Value) string) string {
 		return sweepResult(run, show)
 	case run.Untimed() || len(findings(run)) > 0:
 		return ""
-	case r.NeedsHeatMap():
-		return costliestRow(run, show)
 	case len(run.Faults) > 0 && run.EveryKind(results.TrialKind.HasScenario):
-		return costliestFault(run, show)
+		return continued(costliestFault(run, show), totals(run, show))
 	case run.External():
 		return observedDowntime(run, show)
 	}
@@ -94,28 +91,43 @@ func kneeResult(r *saturation.Report, show func(view.Value) string) string {
 	return result
 }
 
-// costliestRow states the row of the heat map that has its highest value.
-func costliestRow(run *view.Run, show func(view.Value) string) string {
-	table := run.FaultTable()
-	worst, highest := 0, 0.0
-	for r, row := range table.Rows {
-		for _, c := range row.Cells {
-			if c.Outage.Estimate > highest && !c.Outage.IsShared() {
-				worst, highest = r, c.Outage.Estimate
-			}
-		}
+// continued adds clauses to a sentence. Any of them may be empty.
+func continued(first string, clauses ...string) string {
+	clauses = slices.DeleteFunc(append([]string{strings.TrimSuffix(first, ".")}, clauses...), func(s string) bool { return s == "" })
+	if len(clauses) == 0 {
+		return ""
 	}
-	if highest == 0 {
-		return goodResult(run, show)
-	}
-	var all namedValues
-	for i, c := range table.Rows[worst].Cells {
-		all = append(all, namedValue{table.Columns[i].Name, c.Outage})
-	}
-	return all.state("The costliest fault was “"+faultgrid.Labels(table)[worst]+"”. Its "+table.Metric.Metric().Label, show)
+	return humanize.Sentence(strings.Join(clauses, "; "))
 }
 
-// costliestFault states the downtime under the fault that caused the most.
+// totals is a clause with the counts that a manager asks for after the downtime, as far as they were measured.
+func totals(run *view.Run, show func(view.Value) string) string {
+	var counts []string
+	for _, m := range named(run, metrics(metric.LostWrites)...) {
+		all := valuesOf(run.Systems, m).present()
+		if len(all) == 0 {
+			continue
+		}
+		n, most := show(all[0].Value), show(all[len(all)-1].Value)
+		if n != most {
+			n += " to " + most
+		} else if n == "1" {
+			m.Label = strings.TrimSuffix(m.Label, "s")
+		}
+		if counts = append(counts, n+" "+m.Label); len(all) < len(run.Systems) {
+			counts[len(counts)-1] += " (where counted)"
+		}
+	}
+	switch {
+	case counts == nil:
+		return ""
+	case len(run.Systems) > 1:
+		return "in all, each system had " + humanize.All(counts)
+	}
+	return "in all, the system had " + humanize.All(counts)
+}
+
+// costliestFault states the downtime under the fault that caused the most, and the worst injection if that was worse.
 func costliestFault(run *view.Run, show func(view.Value) string) string {
 	fault := longestFaults(run, run.Faults, 1)[0]
 	downtime := run.DowntimeMetric().Metric()
@@ -123,8 +135,13 @@ func costliestFault(run *view.Run, show func(view.Value) string) string {
 	for _, s := range run.Systems {
 		all = append(all, namedValue{s.Name, s.Under(fault).Value(downtime)})
 	}
-	if !slices.ContainsFunc(all, func(v namedValue) bool { return v.Estimate > 0 }) { // a system can be up and still fail its clients
-		return goodResult(run, show)
+	highest := 0.0
+	if present := all.present(); len(present) > 0 {
+		highest = present[len(present)-1].Estimate
+	}
+	worst := worstInjection(run, highest, show)
+	if highest == 0 { // a system can be up and still fail its clients
+		return continued(goodResult(run, show), worst)
 	}
 	subject := "Under " + FaultName(fault)
 	if len(run.Faults) > 1 {
@@ -134,7 +151,26 @@ func costliestFault(run *view.Run, show func(view.Value) string) string {
 	if slices.ContainsFunc(all, func(v namedValue) bool { return v.N > 1 }) {
 		subject += "median "
 	}
-	return all.state(subject+downtime.Label, show)
+	return continued(all.state(subject+downtime.Label, show), worst)
+}
+
+// worstInjection is a clause with the longest downtime of any injection, or "" if none is longer than least.
+func worstInjection(run *view.Run, least float64, show func(view.Value) string) (clause string) {
+	downtime := run.DowntimeMetric().Metric()
+	for _, f := range run.Faults {
+		for _, s := range run.Systems {
+			if v := s.Under(f).Value(downtime).Max(); v.Estimate > least && !v.IsShared() {
+				least, clause = v.Estimate, "the worst "+downtime.Label+" was "+show(v)
+				if len(run.Systems) > 1 {
+					clause += " for " + s.Name
+				}
+				if len(run.Faults) > 1 {
+					clause += " under " + FaultName(f)
+				}
+			}
+		}
+	}
+	return clause
 }
 
 // longestFaults are the n faults with the longest downtime, in schedule order.
@@ -159,7 +195,12 @@ func observedDowntime(run *view.Run, show func(view.Value) string) string {
 			worst = m
 		}
 	}
-	return strings.TrimSpace(valuesOf(run.Systems, worst).state("The "+worst.Label, show) + " " + goodResult(run, show))
+	longest := ""
+	if run.Systems[0].Value(metric.Outages.Metric()).Estimate > 1 {
+		longest = strings.TrimSuffix(valuesOf(run.Systems, metric.LongestOutage.Metric()).state("the longest full outage", show), ".")
+	}
+	first := continued(valuesOf(run.Systems, worst).state("The "+worst.Label, show), longest, totals(run, show))
+	return strings.TrimSpace(first + " " + goodResult(run, show))
 }
 
 func goodResult(run *view.Run, show func(view.Value) string) string {
@@ -181,13 +222,19 @@ func valuesOf(systems []*view.System, m metric.Metric) (all namedValues) {
 	return all
 }
 
+// present returns the values that exist, in ascending order.
+func (all namedValues) present() namedValues {
+	present := slices.DeleteFunc(slices.Clone(all), func(v namedValue) bool { return !v.Present() })
+	slices.SortStableFunc(present, func(a, b namedValue) int { return cmp.Compare(a.Estimate, b.Estimate) })
+	return present
+}
+
 // state completes a sentence with the lowest and the highest value. It returns "" if there is no value.
 func (all namedValues) state(subject string, show func(view.Value) string) string {
-	present := slices.DeleteFunc(slices.Clone(all), func(v namedValue) bool { return !v.Present() })
+	present := all.present()
 	if len(present) == 0 {
 		return ""
 	}
-	slices.SortStableFunc(present, func(a, b namedValue) int { return cmp.Compare(a.Estimate, b.Estimate) })
 	low, high := present[0], present[len(present)-1]
 	named := func(end namedValue) string { // naming one of several equal systems would single it out
 		var names []string

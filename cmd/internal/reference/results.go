@@ -30,7 +30,7 @@ func runFiles() []resultFile {
 		{results.EpisodesFile, "Downtime and other metrics per fault injection, as distributions.", jsonOf[episodes.Set]},
 		{results.ThresholdsFile, "The outcome of each threshold, if the run had any. `nines report` keeps it.", jsonOf[results.Thresholds]},
 		{results.ReportFile, "The report, as a self-contained web page.", nil},
-		{results.TablesFile, "The report's tables in Markdown. For a run of several systems and faults, only the main ones.", nil},
+		{results.TablesFile, "The report's tables in Markdown, with the details folded. For a run of several systems and faults, only the main ones.", nil},
 		{results.ChartsDir + "/", "The report's charts, each as an SVG file and as a PNG image of 160 dpi. `--figure` draws one [for a paper](../guides/read-a-report.md#figures-for-a-paper).", nil},
 		{results.BenchFile, "Results in Go benchmark format, for benchstat.", nil},
 		{results.TrialsDir + "/", "One directory per trial. A name that ends in `.partial` marks an incomplete trial.", nil},
