@@ -99,7 +99,7 @@ func TestEachTimelineAppearsOnceAndBeforeTheLatencyCharts(t *testing.T) {
 	}
 }
 
-func TestFirstSentenceHasTheWorstCaseAndTheLostWrites(t *testing.T) {
+func TestFirstSentenceHasTheWorstCaseAndTheTotals(t *testing.T) {
 	firstSentence := func(all []analysis.Summary) string {
 		for _, m := range section.NewReport(manifest(), all).PageSummary(render.Value).Headline {
 			if strings.Contains(m.Text, "write downtime") {
@@ -114,8 +114,10 @@ func TestFirstSentenceHasTheWorstCaseAndTheLostWrites(t *testing.T) {
 		stall := plottest.Stall{Fault: "kill(leader)", Nodes: []string{"n1"}, From: 2, To: 6, Gap: gap}
 		s := plottest.Trial(plottest.Service{Name: "a", Median: 1, Spread: 0.1, Stalls: []plottest.Stall{stall}}, plottest.Config{Seconds: 8, Rate: 100, Seed: uint64(i)})
 		s.Facts.Repeat, s.Writes = i+1, &analysis.Writes{Acknowledged: 600, Lost: 2 * i}
+		s.NewLeaders = new(1)
 		repeats = append(repeats, s)
 	}
-	mustSay(t, firstSentence(repeats), "median write downtime was 1.00 s", "worst write downtime was 3.00 s", "6 lost writes")
+	mustSay(t, firstSentence(repeats), "median write downtime was 1.00 s", "worst write downtime was 3.00 s", "3 failovers and 6 lost writes")
+	mustSay(t, firstSentence(repeats[:1]), "1 failover and 0 lost writes")
 	mustNotSay(t, firstSentence(repeats[:1]), "worst")
 }

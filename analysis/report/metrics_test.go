@@ -30,9 +30,9 @@ func TestLatencyOfReadsAndWrites(t *testing.T) {
 	}{
 		{"Latency of reads and writes before the first fault", "baseline read latency p50", "baseline_read_latency_p50", 1.5},
 		{"Latency of reads and writes before the first fault", "baseline write latency p95", "baseline_write_latency_p95", 20.95},
-		{"Latency during each fault", "fault write latency p50", "write_latency_p50(fault=stall)", 50.5},
-		{"Latency during each fault", "fault read latency p95", "fault_read_latency_p95", 1.95},
-		{"Latency during each fault", "fault latency p95", "latency_p95(fault=stall)", 50.75},
+		{"Latency of reads and writes during each fault", "fault write latency p50", "write_latency_p50(fault=stall)", 50.5},
+		{"Latency of reads and writes during each fault", "fault read latency p95", "fault_read_latency_p95", 1.95},
+		{"Requests under each fault", "fault latency p95", "latency_p95(fault=stall)", 50.75},
 		{"Throughput and latency, including faults", "latency p95", "latency_p95", 50.25},
 	} {
 		if got := tables[c.table][c.heading]; math.Abs(got-c.ms) > 0.03 {

@@ -15,8 +15,8 @@ const (
 	MessageFaultTable                     // Messages by fault
 	AccessTable                           // Latency of reads and writes
 	BaselineAccessTable                   // the same before the first fault
-	FaultAccessTable                      // the same during each fault, which continues the next table
-	FaultLatencyTable                     // Latency during each fault
+	FaultAccessTable                      // the same during each fault
+	FaultLatencyTable                     // Requests under each fault
 )
 
 // Metrics returns the columns of a table: the metrics that it begins with, and then those that declare the table,

@@ -263,12 +263,16 @@ func (t *Table) noteOtherFailovers(systems []*view.System) {
 	}
 }
 
-// requestsUnderFaults has the details of the workload that [faultOverview] leaves out.
-func requestsUnderFaults(run *view.Run, systems []*view.System) Table {
-	if hasHolders(run) || !schedulesFaults(run) {
+// requestsUnderFaults has the details of the workload that [faultOverview] leaves out. If short is set, its only latency
+// is the p99.
+func requestsUnderFaults(run *view.Run, systems []*view.System, short bool) Table {
+	if len(run.Faults) == 0 || short && (hasHolders(run) || !schedulesFaults(run)) {
 		return Table{}
 	}
 	downtime, shown := run.DowntimeMetric().Metric(), metrics(metric.ErrorRate, metric.LatencyP99)
+	if !short {
+		shown = metric.FaultLatencyTable.Metrics(metric.FaultErrorRate)
+	}
 	partial := metric.PartialOutage.Metric()
 	if slices.ContainsFunc(systems, func(s *view.System) bool { return injectionsOf(s, "").Value(partial).Max().Estimate > 0 }) {
 		shown = append(shown, partial)
@@ -281,6 +285,9 @@ func requestsUnderFaults(run *view.Run, systems []*view.System) Table {
 		return slices.ContainsFunc(cells, func(c Cell) bool { return c.Value.Present() })
 	})
 	t.Inline, t.detail = true, true
+	if !short {
+		t.define("Medians over n injections, of the requests that were scheduled while the fault was active. Latency counts successful ones only.")
+	}
 	t.explain(run, shown, " while the fault was active")
 	if unexplained {
 		t.note(errorsWithoutDowntime(run))

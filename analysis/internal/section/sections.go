@@ -48,7 +48,7 @@ var sections = []struct {
 	{"fault-table", Lead, everywhere, measurement, tables(faultTable)},
 	{"rounds", Lead, everywhere, measurement, several(roundsOfRun)},
 	{"products", Lead, files, measurement, tables(productVersions)},
-	{"overview", Lead, files | Live, measurement, overviewParts},
+	{"overview", Lead, files | Live, measurement, several(func(r *Report) []Table { return r.overview(false) })},
 	{"catch-up", Lead, everywhere | ShortMarkdown, measurement, tables(func(r *Report) Table { return catchUpTable(r.Run) })},
 
 	{"imported", Lead, files, measurement, several(func(r *Report) []Table {
@@ -63,7 +63,7 @@ var sections = []struct {
 	{"speed", Details, everywhere, measurement, tables(speedTable)},
 	{"regions", Details, everywhere, measurement, tables(latencyByRegion)},
 	{"responses", Details, everywhere, measurement, tables(errorTable, noOpTable)},
-	{"latency", Details, everywhere, measurement, tables(latencyByAccess, latencyByFault)},
+	{"latency", Details, everywhere, measurement, several(latencyByAccess)},
 	{"availability", Details, everywhere, measurement, tables(availabilityTable, worstWindows)},
 	{"failover", Details, everywhere, measurement, tables(Failover, recovery)},
 	{"after-healing", Details, everywhere | ShortMarkdown, measurement, tables(afterHealing)},
@@ -190,10 +190,13 @@ func (r *Report) Parts(output Output) (all []Part) {
 		for _, p := range s.build(r) {
 			p.Section = s.id
 			p.Place = max(p.Place, s.place) // a section may put a part further down
-			if len(p.Tables) == 1 && p.Tables[0].detail {
-				p.Place = max(p.Place, Details)
+			if p.Tables = nonEmpty(p.Tables...); p.Place < Details {
+				var details []Table
+				if details, p.Tables = split(p.Tables, func(t Table) bool { return t.detail }); details != nil {
+					all = append(all, Part{Section: s.id, Place: Details, Tables: details})
+				}
 			}
-			if p.Tables = nonEmpty(p.Tables...); len(p.Tables) > 0 || p.Step != nil && output == Page { // a page has a chart of each step
+			if len(p.Tables) > 0 || p.Step != nil && output == Page { // a page has a chart of each step
 				all = append(all, p)
 			}
 		}
@@ -204,7 +207,7 @@ func (r *Report) Parts(output Output) (all []Part) {
 
 // Opening splits off the tables that come before everything else but the headline.
 func Opening(parts []Part) (opening, rest []Part) {
-	if len(parts) > 0 && parts[0].Section == resultsSection {
+	if len(parts) > 0 && parts[0].Section == resultsSection && parts[0].Place == Lead {
 		return parts[:1], parts[1:]
 	}
 	return nil, parts

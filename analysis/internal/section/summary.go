@@ -164,16 +164,16 @@ func (r *Report) withoutOnlyName(short bool, tables ...Table) []Table {
 	return all
 }
 
-// overview returns the general tables that follow [Report.opening]. If short is set, it truncates them, and leaves out
-// the latency unless it has confidence intervals.
+// overview returns the general tables that follow [Report.opening]. It repeats the latency only to add confidence
+// intervals. If short is set, it truncates the tables.
 func (r *Report) overview(short bool) []Table {
 	run, systems := r.Run, r.shownSystems(short)
 	latency := latencyOverview(run, systems)
-	if short && !slices.ContainsFunc(values([]Table{latency}), view.Value.HasInterval) {
+	if !slices.ContainsFunc(values([]Table{latency}), view.Value.HasInterval) {
 		latency = Table{}
 	}
 	latency.detail = !short || len(run.Faults) > 0
-	requests := requestsUnderFaults(run, systems)
+	requests := requestsUnderFaults(run, systems, short)
 	if short && len(requests.Rows) > summarySystems/2 {
 		requests = Table{}
 	}
@@ -188,18 +188,6 @@ func (r *Report) overview(short bool) []Table {
 	utilization.detail = len(run.Faults) > 0
 	return r.withoutOnlyName(short, requests, shardOverview(run, systems, short), failovers, messageOverview(run, systems),
 		watcherOverview(run, systems), costOverview(run, systems), utilization, latency)
-}
-
-// overviewParts moves the tables of the overview that repeat values of other tables to the details.
-func overviewParts(r *Report) (parts []Part) {
-	for _, t := range r.overview(false) {
-		p := Part{Tables: []Table{t}}
-		if t.detail {
-			p.Place = Details
-		}
-		parts = append(parts, p)
-	}
-	return parts
 }
 
 // breaksDown reports whether the results per fault say more than the trial's totals.

@@ -103,9 +103,12 @@ func continued(first string, clauses ...string) string {
 // totals is a clause with the counts that a manager asks for after the downtime, as far as they were measured.
 func totals(run *view.Run, show func(view.Value) string) string {
 	var counts []string
-	for _, m := range named(run, metrics(metric.LostWrites)...) {
+	for _, m := range named(run, metrics(metric.Failovers, metric.LostWrites)...) {
 		all := valuesOf(run.Systems, m).present()
 		if len(all) == 0 {
+			if m.ID == metric.LostWrites && passedDurability(run) {
+				counts = append(counts, "no sign of lost writes")
+			}
 			continue
 		}
 		n, most := show(all[0].Value), show(all[len(all)-1].Value)
@@ -125,6 +128,13 @@ func totals(run *view.Run, show func(view.Value) string) string {
 		return "in all, each system had " + humanize.All(counts)
 	}
 	return "in all, the system had " + humanize.All(counts)
+}
+
+// passedDurability reports whether every trial's final reads found what they had to.
+func passedDurability(run *view.Run) bool {
+	return slices.ContainsFunc(view.NewSystem("", run.Trials).Properties(), func(p view.Property) bool {
+		return p.Check == "durable" && p.Passed+p.Clean == view.CountTrials(run.Trials)
+	})
 }
 
 // costliestFault states the downtime under the fault that caused the most, and the worst injection if that was worse.
