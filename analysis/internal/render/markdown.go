@@ -113,13 +113,6 @@ func (m *Markdown) table(level int, t *section.Table) {
 	}
 }
 
-// fold hides what write adds until the reader opens it. The title is HTML.
-func (m *Markdown) fold(title string, write func()) {
-	fmt.Fprintf(&m.out, "<details>\n<summary>%s</summary>\n\n", title)
-	write()
-	m.out.WriteString("</details>\n\n")
-}
-
 // takeDefinitions removes the notes that only define columns, and returns those of each table as one message.
 func takeDefinitions(parts []section.Part) (all []section.Message) {
 	for _, p := range parts {
@@ -149,11 +142,11 @@ func RunMarkdown(r *section.Report) ([]byte, error) {
 	m.Parts(opening...)
 	m.Messages(slices.Concat(s.Context, s.Conditions, s.Warnings, r.YearMessages())...)
 	m.Parts(rest[:details]...)
-	if len(definitions) > 0 {
-		m.fold("Definitions", func() { m.Messages(definitions...) })
-	}
-	if details < len(rest) {
-		m.fold("All metrics", func() { m.Parts(rest[details:]...) })
+	if len(definitions) > 0 || details < len(rest) {
+		m.out.WriteString("<details>\n<summary>Definitions and all metrics</summary>\n\n")
+		m.Messages(definitions...)
+		m.Parts(rest[details:]...)
+		m.out.WriteString("</details>\n\n")
 	}
 	if output == section.ShortMarkdown {
 		m.Messages(section.Message{Text: "The details of each fault, system and injection are in " + results.ReportFile + "."})
