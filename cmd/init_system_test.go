@@ -1,16 +1,17 @@
-package initcmd
+package cmd
 
 import (
 	"strings"
 	"testing"
 
 	"nines/bench/run/registry"
+	initcmd "nines/cmd/internal/init"
 )
 
 func TestEveryServerHasAStart(t *testing.T) {
 	for _, s := range registry.Servers() {
 		for _, name := range append(s.Aliases, s.Name) {
-			text, err := File(name)
+			text, err := initcmd.File(name)
 			switch {
 			case err == nil:
 				if _, err := registry.FromFile(name+".yaml", text); err != nil {
