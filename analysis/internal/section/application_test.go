@@ -200,6 +200,9 @@ func TestWritesLostThroughApplication(t *testing.T) {
 			if all := metric.LostWrites.Metric().Trial(&s); own.Trial(&s).Estimate != orders || own.Episode(&metric.EpisodesOf(&s)[0]).Upper != orders || all.Estimate != float64(len(lost)) {
 				t.Errorf("%+v, want %v orders of %d writes", s.Writes, orders, len(lost))
 			}
+			if title := NewReport(results.Manifest{}, []analysis.Summary{s}).Summary().Tables[0].Title; !c.probesToo && !strings.Contains(title, "through its application") {
+				t.Errorf("the violation is titled %q", title)
+			}
 			if _, text := summaryText(s); !strings.Contains(text, c.want) || s.Verdict != analysis.VerdictIllegal {
 				t.Errorf("verdict %s, want %q in:\n%s", s.Verdict, c.want, text)
 			}

@@ -131,6 +131,9 @@ func observations(s *view.System) []Message {
 		return nil
 	}
 	m := Message{Severity: view.Failure, Label: "Anomalies in " + whereAnomalies(s), Text: strings.Join(seen, "; ") + "."}
+	if a := s.Facts().Application; a != nil && a.Keyed {
+		m.Label += " and its application"
+	}
 	if !violated {
 		m.Severity = view.Warning
 		m.Text += " This is not a violation: " + strings.Join(waivers, "; ") + "."

@@ -139,6 +139,9 @@ func (n noOp) in(trials []*analysis.Summary) (part, whole uint64) {
 
 // noOpNotes says so if enough requests did no work to change a system's results.
 func noOpNotes(run *view.Run, systems []*view.System) (all []Message) {
+	if run.AnyKind(results.TrialKind.HasApplication) { // a health URL has no key, and neither has an order that failed
+		return nil
+	}
 	for _, n := range noOps {
 		var trials []*analysis.Summary
 		var names []string

@@ -74,6 +74,9 @@ func (r *Report) violation(s *analysis.Summary, c *analysis.Check) Violation {
 	if c.Waiver != "" {
 		v.Title = TrialName(s) + " does not guarantee " + property + " here, and did not provide it"
 	}
+	if slices.ContainsFunc(c.Witness, func(w verdict.Witness) bool { return w.Node == verdict.ViaApplication }) {
+		v.Title += " through its application"
+	}
 	if c.Anomaly != "" {
 		v.Title += ": " + c.Anomaly
 	}

@@ -51,6 +51,9 @@ type Picture = txn.Picture
 // learned for a transaction. It has no session.
 const Participant = "participant"
 
+// ViaApplication is the node of a [Witness] that was a request to the user's application.
+const ViaApplication = "application"
+
 // A Witness is one of the operations that prove a violation.
 type Witness struct {
 	Name    string    `json:"name,omitempty"` // its label in the explanation and the picture

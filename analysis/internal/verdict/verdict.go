@@ -39,6 +39,11 @@ func newTrial(recorded *loss.Fates) *trial {
 	t.beliefs = t.BeliefSamples()
 	if t.events != nil || t.beliefs != nil || t.Kind().HasApplication() {
 		t.Samples = slices.DeleteFunc(slices.Clone(t.Samples), func(s bench.Sample) bool { return !t.isOnKeys(&s) })
+		for i := range t.Samples {
+			if s := &t.Samples[i]; record.ThroughApplication(&t.Facts, s) {
+				s.Node = bench.NoNode // a final read names the node of its session, but the application chooses
+			}
+		}
 	}
 	t.firstWrites = t.firstWritesOfLeaders()
 	return t.withClockErrors()

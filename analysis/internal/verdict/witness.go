@@ -23,7 +23,7 @@ func (t *trial) describeRole(s *bench.Sample) string {
 	role, newest := l.RoleAt(t.AnsweredBy(s), s.Sent), l.LeaderAt(s.Sent)
 	replaced := role.Leader != newest.Node
 	switch {
-	case bench.RecordsBelief(s), newest.Node == "" || role.Down || record.HasShardGroups(&t.Facts):
+	case bench.RecordsBelief(s), record.ThroughApplication(&t.Facts, s), newest.Node == "" || role.Down || record.HasShardGroups(&t.Facts):
 		return ""
 	case role.Leads && replaced:
 		return "deposed leader"
@@ -122,6 +122,9 @@ func (t *trial) witness(i int) Witness {
 func (t *trial) placeOf(s *bench.Sample) string {
 	if bench.RecordsBelief(s) {
 		return bench.ContenderName(s.Contender())
+	}
+	if record.ThroughApplication(&t.Facts, s) {
+		return ViaApplication
 	}
 	return t.AnsweredBy(s)
 }
