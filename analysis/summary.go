@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"nines/analysis/internal/availability"
-	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/number"
 	"nines/analysis/internal/verdict"
 	"nines/results"
@@ -92,7 +91,7 @@ type Summary struct {
 	// that no fault asked for.
 	UnnecessaryElections int `json:"unnecessary_elections,omitempty"`
 
-	Errors *downtime.ErrorTime `json:"error_time,omitempty"` // the time in which requests failed; nil without requests
+	Errors *ErrorTime `json:"error_time,omitempty"` // the time in which requests failed; nil without requests
 
 	Responses Responses `json:"responses,omitzero"` // the latency histogram, and the requests that did no work
 

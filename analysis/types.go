@@ -126,6 +126,8 @@ type (
 	ShardOut = downtime.ShardOut
 	// LabelOut holds the outages of one label of a request log, such as a URL.
 	LabelOut = downtime.LabelOut
+	// An ErrorTime is the total length of the periods in which requests failed.
+	ErrorTime = downtime.ErrorTime
 	// InDoubt summarizes the transactions whose outcome a prepared participant did not know.
 	InDoubt = downtime.InDoubt
 	// Watchers describes the watchers of a trial.

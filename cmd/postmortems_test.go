@@ -98,7 +98,7 @@ func TestSummaryShowsEveryCase(t *testing.T) {
 	outage, _ := simulateTrial(t, trials[0])
 	remedy, _ := simulateTrial(t, trials[1])
 	text := summaryText(t, outage, remedy)
-	_, faults, _ := strings.Cut(text, "\nFaults")
+	_, faults, _ := strings.Cut("\n"+text, "\nFaults")
 	if !strings.Contains(faults, "case=outage") || !strings.Contains(faults, "case=remedy") {
 		t.Errorf("want both cases in the table of faults:\n%s", text)
 	}

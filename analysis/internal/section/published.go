@@ -10,6 +10,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/view"
+	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/internal/humanize"
 	"nines/results"
@@ -126,7 +127,7 @@ func SeriesSummary(runs []NamedRun) Summary {
 	}
 	t.note("T is the election timeout. Measured values are medians over episodes, unless the row says otherwise.")
 	whole := view.Of(all)
-	notes := slices.Concat(warnings(whole, []Table{t}), commonErrors(whole), noOpNotes(whole, byBase(whole)))
+	notes := slices.Concat(warnings(whole, threshold.FlawsOf(all, nil), []Table{t}), commonErrors(whole), noOpNotes(whole, byBase(whole)))
 	return Summary{Headline: append(unfinishedOperations(whole), consistency(whole)...), Tables: nonEmpty(t), Warnings: notes}
 }
 

@@ -8,6 +8,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/sweep"
 	"nines/analysis/internal/view"
+	"nines/analysis/threshold"
 	"nines/internal/humanize"
 	"nines/results"
 )
@@ -79,7 +80,7 @@ func (r *Report) summary() Summary {
 	}
 	s.Tables = append(s.Tables, nonEmpty(derivedOutages(r.Run, summaryOutages), byLabel(r.Run, summaryOutages))...)
 	s.Tables = slices.Concat(r.firstViolations(), publishedAnswer(r), s.Tables)
-	s.Warnings = slices.Concat(warnings(r.Run, s.Tables), leaderWarnings(r.Run), existingService(r.Run), commonErrors(r.Run),
+	s.Warnings = slices.Concat(warnings(r.Run, threshold.FlawsOf(r.Summaries, r.Thresholds), s.Tables), leaderWarnings(r.Run), existingService(r.Run), commonErrors(r.Run),
 		noOpNotes(r.Run, r.Run.Systems), streamNotes(r.Run), outageBounds(r.Run), uncounted(r.Run), fullQueueWarning(r.Run), notes)
 	s.Conditions = Conditions(r.Run)
 	if Simulated(r.Run) { // the conditions say so

@@ -12,19 +12,38 @@ import (
 	"nines/analysis/internal/validity"
 	"nines/analysis/internal/view"
 	"nines/analysis/stats"
+	"nines/analysis/threshold"
 	"nines/bench"
 	"nines/internal/humanize"
 	"nines/results"
 	"nines/results/measure/faultexpr"
 )
 
-// warnings formats the findings that concern the values in the tables.
-func warnings(run *view.Run, tables []Table) (all []Message) {
-	shown := values(tables)
-	for _, f := range run.Findings(shown) {
-		all = append(all, finding(run, f, tables))
+// warnings formats the findings that concern the values in the tables. A flaw that neither fails the command nor marks a
+// value of a brief summary is only a detail.
+func warnings(run *view.Run, flaws threshold.Flaws, tables []Table) (all []Message) {
+	brief := Summary{Tables: tables}.Brief().Tables
+	for _, f := range run.Findings(values(tables)) {
+		m := finding(run, f, tables)
+		if len(f.Checks) > 0 && !slices.ContainsFunc(f.Trials, func(t *analysis.Summary) bool { return failsCommand(flaws, f, t) }) {
+			m.Severity, m.Label = view.Warning, "Warning"
+			if f.Checks[0].Scoped && !f.Trials[0].Voids(f.Checks[0]) && len(affectedColumns(f, brief)) == 0 && schedulesFaults(run) {
+				m.Text, m.Detail = "", m.Full()
+			}
+		}
+		all = append(all, m)
 	}
 	return all
+}
+
+// failsCommand reports whether one of a finding's checks gives the exit code of an invalid trial.
+func failsCommand(flaws threshold.Flaws, f view.Finding, t *analysis.Summary) bool {
+	for i := range t.Gates {
+		if g := &t.Gates[i]; flaws[g] && f.Covers(view.Reason{Trial: t, Check: g}) {
+			return true
+		}
+	}
+	return false
 }
 
 func finding(run *view.Run, f view.Finding, tables []Table) Message {
