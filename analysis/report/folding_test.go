@@ -121,3 +121,10 @@ func TestFirstSentenceHasTheWorstCaseAndTheTotals(t *testing.T) {
 	mustSay(t, firstSentence(repeats[:1]), "1 failover and 0 lost writes")
 	mustNotSay(t, firstSentence(repeats[:1]), "worst")
 }
+
+func TestThresholdsDoNotPushTheFaultsBelowTheTimeline(t *testing.T) {
+	r := section.NewReport(manifest(), quickstart()[1:2])
+	r.Thresholds = []results.Threshold{{Threshold: "gaps = 2", Passed: true}}
+	_, page := markdownAndPage(t, r)
+	mustSay(t, between(t, page, `<section id="summary"`, `class="picture"`), "gaps = 2", "recovered by itself")
+}

@@ -88,7 +88,8 @@ const firstScreenJS = `['.lead li', '.answer table', %q, '.conditions'].flatMap(
 // and desktop widths, and that the page makes no network requests. The colour scheme does not affect layout, so
 // half of the pages have the dark one.
 func checkResponsiveLayout(t *testing.T, b *browser) {
-	const timeline, heatMap, chart = ".overview", ".heat", "svg.wide"
+	const timeline, chart = ".overview", "svg.wide"
+	const table = ".answer table" // it is so long that the heat map follows on the next screen
 	text := func(page []byte, err error) string {
 		if err != nil {
 			t.Fatal(err)
@@ -106,9 +107,9 @@ func checkResponsiveLayout(t *testing.T, b *browser) {
 		{"illegal", timeline, pageOf(t, "illegal")},
 		{"losing", timeline, pageOf(t, "losing")},
 		{"watch", ".rate", text(render.RunPage(watch, ""))},
-		{"cells", heatMap, pageOf(t, "cells")},
-		{"crowd", heatMap, pageOf(t, "crowd")},
-		{"scorecard", ".answer table", text(os.ReadFile(filepath.Join(dir, scorecard.PageFile)))},
+		{"cells", table, pageOf(t, "cells")},
+		{"crowd", table, pageOf(t, "crowd")},
+		{"scorecard", table, text(os.ReadFile(filepath.Join(dir, scorecard.PageFile)))},
 		{"search", chart, text(render.RunPage(search, ""))},
 		{"projection", chart, text(render.ProjectionPage(yearsOf(t, "campaign")))},
 		{"two runs", ".changes", comparisonPage(t)},
@@ -130,6 +131,9 @@ func checkResponsiveLayout(t *testing.T, b *browser) {
 				} else {
 					b.eval(`document.querySelectorAll('#episodes, #figures').forEach(e => e.remove())`)
 				}
+			}
+			if b.eval(`(document.querySelector('.answer tbody tr') ?? document.querySelector('.answer')).getBoundingClientRect().top < innerHeight`) != true {
+				t.Errorf("%s, %d pixels: the first table is not on the first screen", c.name, width)
 			}
 			if found := b.eval(findClippedJS); found != "" {
 				t.Errorf("%s, %d pixels, %s:\n%s", c.name, width, mode, found)

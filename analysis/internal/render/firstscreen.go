@@ -14,9 +14,10 @@ import (
 // A firstScreen opens every page with the verdict, one table, one picture and the conditions. It is laid out for a
 // window of 1280 by 800 pixels.
 type firstScreen struct {
-	Verdict  []section.Message
-	Warnings []section.Message
-	Table    *htmlTable
+	Verdict    []section.Message
+	Warnings   []section.Message
+	Thresholds []htmlTable
+	Table      *htmlTable
 
 	// The picture is one of these.
 	Trial    *trialView
@@ -77,7 +78,7 @@ func linesOf(all []section.Message) (lines int) {
 
 // Stacked reports whether the table goes above the picture. Otherwise it goes beside the picture, if both fit.
 func (f firstScreen) Stacked() bool {
-	if f.Table == nil {
+	if f.Table == nil || f.Table.wide {
 		return true
 	}
 	lines := linesOf(f.Verdict) + len(f.Table.Rows) + len(f.Table.Notes)
@@ -96,8 +97,8 @@ func (f firstScreen) Stacked() bool {
 	return lines <= screenLines
 }
 
-// ConditionsFollowTable reports whether the conditions go below the table. If that is long, they go below the picture
-// beside it.
+// ConditionsFollowTable reports whether the conditions go below the table. If that is long, they go above it, so
+// that they stay on the first screen.
 func (f firstScreen) ConditionsFollowTable() bool {
 	return f.Table != nil && len(f.Table.Rows) <= timelineLines
 }

@@ -149,6 +149,7 @@ type htmlTable struct {
 	About    section.Term // the glossary entry with the table's definitions, if it has any
 
 	bars bool // a column has bars
+	wide bool // it needs the whole width
 }
 
 type htmlHeading struct{ Text, Class, Term string }
@@ -206,7 +207,7 @@ func (d *document) tables(tables ...section.Table) (all []htmlTable) {
 		notes, definitions := t.SplitNotes()
 		t.Notes = notes
 		g := Format(&t)
-		h := htmlTable{Title: oneLine(t.Title), Notes: slices.Concat(t.Notes, g.Legend), HeatMap: t.HeatMap}
+		h := htmlTable{Title: oneLine(t.Title), Notes: slices.Concat(t.Notes, g.Legend), HeatMap: t.HeatMap, wide: t.Wide}
 		if t.HeatMap {
 			h.Notes = withoutSymbolNotes(h.Notes, &t)
 		}

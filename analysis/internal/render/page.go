@@ -69,13 +69,12 @@ func newPage(title string, summaries []analysis.Summary) *page {
 func leadPage(r *section.Report, parts []section.Part) *page {
 	p := newPage(r.Title(), r.Summaries)
 	s, thresholds := r.PageSummary(marked).WithThresholds(r.Thresholds)
-	p.Lead = p.tables(thresholds...)
 	p.tints = map[string]string{}
 	for _, system := range plot.Systems(r.Summaries) {
 		p.tints[oneLine(plot.BaseName(system.Trials[0]))] = system.Tint()
 	}
 	p.Subtitle, p.Context, p.Controls = subtitle(r), s.Context, r.Run.Purpose == view.NegativeControl
-	p.First = firstScreen{Warnings: s.Warnings, Conditions: s.Conditions}
+	p.First = firstScreen{Warnings: s.Warnings, Conditions: s.Conditions, Thresholds: p.tables(thresholds...)}
 	p.First.setVerdict(s.Headline)
 	for _, part := range parts {
 		switch part.Place {
