@@ -191,7 +191,7 @@ func TestPageInBrowser(t *testing.T) {
 		test func(*testing.T, *browser)
 	}{
 		{"whole", checkResponsiveLayout}, {"asked", checkInteraction}, {"outage", selectAnOutage},
-		{"cell", followACellToItsTimeline}, {"without scripts", pageWithoutScripts},
+		{"cell", followACellToItsTimeline}, {"folded", reachFoldedParts}, {"without scripts", pageWithoutScripts},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			b.t = t
@@ -273,7 +273,7 @@ func checkInteraction(t *testing.T, b *browser) {
 	b.eval(`HTMLAnchorElement.prototype.click = function() { window.file = this.download + '\n' + decodeURIComponent(this.href.split(',')[1]) }`)
 	for button, begins := range map[string]string{
 		".board button":      "quickstart-median-write-downtime-per-fault.csv\npanel,system,ms,from_ms,to_ms\nkill(leader)",
-		"#summary h3 button": "quickstart-speed-before-the-first-fault-and-availability-under-this-schedule-of-faults.csv\n\ufeffsystem,baseline throughput",
+		"#summary h3 button": "quickstart-faults.csv\nfault,system,write downtime",
 		".rate button":       "-requests-per-second.csv\ntime_s,within_SLO_ops_s,offered_ops_s,succeeded_ops_s\n0.",
 	} {
 		b.eval(fmt.Sprintf(`document.querySelector(%q).click()`, button))
@@ -286,7 +286,7 @@ func checkInteraction(t *testing.T, b *browser) {
 
 	x, y = at("#summary thead a")
 	b.mouse("mouseMoved", x, y)
-	want(`document.querySelector('#summary thead a').title.includes('Higher is better')`, "a heading shows its definition")
+	want(`document.querySelector('#summary thead a').title.includes('Lower is better')`, "a heading shows its definition")
 	click("th button")
 	want(`document.querySelector('th[aria-sort]').getAttribute('aria-sort') === 'ascending'`, "a table can be sorted")
 	b.eval(`[...document.querySelectorAll('.plot')].find(p => p.offsetParent).focus()`)

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -127,4 +128,21 @@ func TestThresholdsDoNotPushTheFaultsBelowTheTimeline(t *testing.T) {
 	r.Thresholds = []results.Threshold{{Threshold: "gaps = 2", Passed: true}}
 	_, page := markdownAndPage(t, r)
 	mustSay(t, between(t, page, `<section id="summary"`, `class="picture"`), "gaps = 2", "recovered by itself")
+}
+
+// reachFoldedParts checks that a link opens its folded target, and that paper has the folded tables.
+func reachFoldedParts(t *testing.T, b *browser) {
+	path := filepath.Join(t.TempDir(), "page.html")
+	keep(t, path, pageOf(t, "quickstart"))
+	b.open("file://" + path + "#side-by-side")
+	if b.eval(`document.querySelector('.board').checkVisibility()`) != true {
+		t.Error("the target of the link is still folded")
+	}
+	const visible = `document.querySelector('table[aria-label="Every episode"]').checkVisibility()`
+	onScreen := b.eval(visible)
+	b.call("Emulation.setEmulatedMedia", map[string]any{"media": "print"}, nil)
+	if onPaper := b.eval(visible); onScreen != false || onPaper != true {
+		t.Errorf("a detail is visible on the screen: %v, and on paper: %v", onScreen, onPaper)
+	}
+	b.call("Emulation.setEmulatedMedia", map[string]any{"media": ""}, nil)
 }
