@@ -26,6 +26,14 @@ func application(run *view.Run) []Message {
 	return []Message{m}
 }
 
+// customersDowntime is the downtime by which faults are ranked: that of the user's application, if there is one.
+func customersDowntime(run *view.Run) metric.Metric {
+	if run.EveryKind(results.TrialKind.HasApplication) {
+		return metric.ApplicationDowntime.Metric()
+	}
+	return run.DowntimeMetric().Metric()
+}
+
 // applicationsLeftDown reports the first injection of each system after which only the application stayed down.
 func applicationsLeftDown(run *view.Run) (all []Message) {
 	for _, s := range byBase(run) {

@@ -1,6 +1,7 @@
 package section
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/record"
 	"nines/analysis/internal/recordtest"
+	"nines/analysis/internal/view"
 	"nines/analysis/plot"
 	"nines/analysis/threshold"
 	"nines/bench"
@@ -262,7 +264,7 @@ func wantStatuses(t *testing.T, in record.Input, want map[string]threshold.Statu
 func TestTimelineHasBothSides(t *testing.T) {
 	s := analysis.Analyze(behindApplication(1, downDuring(10, 25)), analysis.Options{})
 	tracks := plot.Tracks(&s, nil, plot.SharedScales([]analysis.Summary{s}))
-	lanes := tracks[len(tracks)-1]
+	lanes := tracks[slices.IndexFunc(tracks, func(c plot.Track) bool { return c.Kind == "nodes" })]
 	if !slices.Equal(lanes.Rows, []string{"app", "database", "n1", "n2"}) || !strings.Contains(lanes.Alt, "application was down for "+plot.Time(s.Application.Total)) {
 		t.Errorf("lanes %q: %s", lanes.Rows, lanes.Alt)
 	}
@@ -277,5 +279,13 @@ func TestOneRowHasBothSides(t *testing.T) {
 	}
 	if !slices.Equal(seconds, []float64{10, 15, 5}) {
 		t.Errorf("the row begins with %v s, under %+v", seconds, table.Columns)
+	}
+}
+
+func TestPageOpensWithBothSides(t *testing.T) {
+	s := analysis.Analyze(behindApplication(1, downDuring(10, 25)), analysis.Options{})
+	page := NewReport(results.Manifest{}, []analysis.Summary{s}).PageSummary(func(v view.Value) string { return fmt.Sprintf("%.0f", v.Estimate/1000) })
+	if text := page.Headline[0].Text; !strings.Contains(text, "application downtime was 15; the database's write downtime was 10") {
+		t.Error(text)
 	}
 }

@@ -140,16 +140,20 @@ func passedDurability(run *view.Run) bool {
 // costliestFault states the downtime under the fault that caused the most, and the worst injection if that was worse.
 func costliestFault(run *view.Run, show func(view.Value) string) string {
 	fault := longestFaults(run, run.Faults, 1)[0]
-	downtime := run.DowntimeMetric().Metric()
-	var all namedValues
+	downtime := customersDowntime(run)
+	var all, database namedValues
 	for _, s := range run.Systems {
 		all = append(all, namedValue{s.Name, s.Under(fault).Value(downtime)})
+		database = append(database, namedValue{s.Name, s.Under(fault).Value(metric.WriteDowntime.Metric())})
 	}
 	highest := 0.0
 	if present := all.present(); len(present) > 0 {
 		highest = present[len(present)-1].Estimate
 	}
 	worst := worstInjection(run, highest, show)
+	if downtime.ID == metric.ApplicationDowntime {
+		worst = strings.Trim(worst+"; "+database.state("the database's write downtime", show), "; .")
+	}
 	if highest == 0 { // a system can be up and still fail its clients
 		return continued(goodResult(run, show), worst)
 	}
@@ -166,7 +170,7 @@ func costliestFault(run *view.Run, show func(view.Value) string) string {
 
 // worstInjection is a clause with the longest downtime of any injection, or "" if none is longer than least.
 func worstInjection(run *view.Run, least float64, show func(view.Value) string) (clause string) {
-	downtime := run.DowntimeMetric().Metric()
+	downtime := customersDowntime(run)
 	for _, f := range run.Faults {
 		for _, s := range run.Systems {
 			if v := s.Under(f).Value(downtime).Max(); v.Estimate > least && !v.IsShared() {
@@ -185,7 +189,7 @@ func worstInjection(run *view.Run, least float64, show func(view.Value) string) 
 
 // longestFaults are the n faults with the longest downtime, in schedule order.
 func longestFaults(run *view.Run, faults []view.Fault, n int) []view.Fault {
-	longest, downtime := map[view.Fault]float64{}, run.DowntimeMetric().Metric()
+	longest, downtime := map[view.Fault]float64{}, customersDowntime(run)
 	for _, f := range faults {
 		for _, s := range run.Systems {
 			if v := s.Under(f).Value(downtime); v.Present() && !v.IsShared() {
