@@ -19,6 +19,14 @@ func Search(t testing.TB) {
 	}
 }
 
+// Long marks a test that waits too long for make ci. Like a search, it runs only with [ManySeeds].
+func Long(t testing.TB) {
+	t.Helper()
+	if !ManySeeds() {
+		t.Skip("long test, which runs with NINES_SEEDS=many")
+	}
+}
+
 // Seeds returns how many seeds or generated cases a test runs: many with NINES_SEEDS=many, which make test-all
 // sets, and few otherwise. With -short, as under the race detector, it is always few.
 func Seeds[T ~int | ~uint64](few, many T) T {
