@@ -166,15 +166,16 @@ func errorsOutlastDowntime(shown []metric.Metric, cells []Cell) bool {
 // longestPartialOutage describes the row with the longest partial outage, or returns "". Late requests count in it, so
 // no time in the table may show it.
 func longestPartialOutage(run *view.Run, systems []*view.System, faults []view.Fault) (note string) {
-	longest := 0.0
+	var longest float64
+	var began analysis.MS // breaks a tie, because the order of the faults in the scenario must not
 	for _, f := range faults {
 		for _, s := range systems {
 			in := s.Under(f)
 			v := in.Value(metric.PartialOutage.Metric())
-			if !(v.Estimate > longest) || hasHolders(run) {
+			if !(v.Estimate > 0) || v.Estimate < longest || v.Estimate == longest && in.Episodes[0].Start >= began || hasHolders(run) {
 				continue
 			}
-			longest = v.Estimate
+			longest, began = v.Estimate, in.Episodes[0].Start
 			where, length := FaultName(f), millis(analysis.MS(longest))
 			if len(run.Systems) > 1 {
 				where += " in " + s.Name
