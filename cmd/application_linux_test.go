@@ -45,7 +45,6 @@ func TestBrokenApplicationIsRefused(t *testing.T) {
 		"fails": "it fails its first write: status 500: no such table",
 	} {
 		t.Run(flaw, func(t *testing.T) {
-			t.Parallel()
 			file, dir := kvScenario(t, "args: "+flaw+", env: {API_TOKEN: hunter2hunter2}, "+kvRequests, "")
 			out, errs, code := nines(t, "run", file, "--out", dir)
 			if code != exit.Usage || !strings.Contains(joinWords(errs), want) || strings.Contains(out+errs, "hunter2") {

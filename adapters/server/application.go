@@ -183,6 +183,15 @@ func (s *Instances) start(ctx context.Context, in *instance, try func(context.Co
 	}
 }
 
+// awaitListener waits until a restarted instance listens, or has exited. Whether it serves is a result, and no part of healing.
+func (s *Instances) awaitListener(ctx context.Context, in *instance) {
+	for s.database.runs(in.place.Name) && in.exitError() == nil && sleep.For(ctx, pollInterval) {
+		if ports, err := listeningPorts(in.place); err != nil || slices.Contains(ports, s.app.Port) {
+			return
+		}
+	}
+}
+
 func wrongPort(ports []int, want int) error {
 	var names []string
 	for _, port := range ports {

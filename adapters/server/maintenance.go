@@ -41,7 +41,8 @@ func (c *Cluster) Launch(name string) error {
 // AwaitResponse waits until a running node responds, unless a majority is down or exits, because the node may need a
 // quorum to respond. It is an implementation detail of nines.
 func (c *Cluster) AwaitResponse(ctx context.Context, name string) error {
-	if c.nodes[name] == nil { // whether an instance of the application comes back is a result, and no part of healing
+	if in := c.instances.instance(name); in != nil {
+		c.instances.awaitListener(ctx, in)
 		return nil
 	}
 	if !c.runs(name) || !hasQuorum(c, name, c.runs) {

@@ -106,7 +106,7 @@ func stopIfUnwritable(tell *progressReporter, err error) error {
 	if refused := new(refusal.Error); errors.As(err, &refused) {
 		tell.stopRun(refused)
 	} else if broken, ok := errors.AsType[*server.ApplicationError](err); ok {
-		tell.send(func(m *console.TrialStatus) { m.Stop = broken.Error() })
+		tell.send(func(m *console.TrialStatus) { m.Stop = broken.Error() + "\n  see docs/guides/test-your-application.md" })
 	} else if exit.IsUnwritable(err) || footprint.Stopped(err) || errors.Is(err, contact.ErrDown) {
 		tell.stopRun(err)
 	}
