@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -26,6 +27,30 @@ type Application struct {
 
 // Section returns the definition as a mapping.
 func (a *Application) Section() *yaml.Node { return valueOf(a.Definition) }
+
+// Settings returns the process settings by their paths in the section, such as env.NAME. mask hides the secrets in a list of
+// arguments.
+func (a *Application) Settings(mask func(args []string) []string) map[string]string {
+	all := map[string]string{"instances": strconv.Itoa(a.Instances)}
+	add := func(path string, n *yaml.Node) {
+		words := []string{path + "=" + n.Value} // a name can mark its value as a secret
+		for _, item := range n.Content {
+			words = append(words, item.Value)
+		}
+		all[path] = strings.TrimSpace(strings.TrimPrefix(strings.Join(mask(words), " "), path+"="))
+	}
+	for field := range slices.Chunk(a.Section().Content, 2) {
+		switch name := field[0].Value; name {
+		case "command", "args", "port", "restart":
+			add(name, field[1])
+		case "env":
+			for variable := range slices.Chunk(field[1].Content, 2) {
+				add("env."+variable[0].Value, variable[1])
+			}
+		}
+	}
+	return all
+}
 
 // Requests says which requests an application has.
 type Requests struct {
@@ -55,7 +80,7 @@ func applicationCodec(a *Application) codec {
 			"`REDIS_SENTINELS`, `REDIS_MASTER_NAME`, `MONGODB_URI`, `ETCD_ENDPOINTS`, `NATS_URL` or `AMQP_URL`.", noDefault(), "object"),
 		field{
 			name: "instances", about: "Number of instances, which are named `app1`, `app2` and so on. The load takes the healthy ones in turn.",
-			otherNames: "replicas count", codec: count(&a.Instances, bounds{1, 20}), byDefault: is(&a.Instances, 1),
+			codec: count(&a.Instances, bounds{1, 20}), byDefault: is(&a.Instances, 1),
 		},
 		passOn("port", "The port on which each instance serves HTTP, at any address.", described("port 8080"), "integer"),
 		passOn("write", "The "+request+" that writes. Lost writes and consistency are checked if it has `{{.Key}}` and `{{.Value}}`, and `read` has `{{.Key}}`.",
@@ -96,7 +121,8 @@ func (d *decoder) readApplication(a *Application, definition *yaml.Node) {
 	nodes := 0
 	text, err := inline(expand(definition, &nodes))
 	if a.Definition = text; err == nil && d.cat.Application != nil {
-		a.Requests, err = d.cat.Application(d.file, definition)
+		has := &a.Requests
+		has.Read, has.Write, has.Keyed, err = d.cat.Application(d.file, definition)
 	}
 	if err == nil {
 		return

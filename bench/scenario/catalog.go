@@ -35,8 +35,8 @@ type Catalog struct {
 	// File, if set, returns the system that the text of a system file describes. Each line of its error
 	// starts with a position in the file.
 	File func(path string, text []byte) (SystemEntry, error)
-	// Application, if set, validates [Application.Section]. Its errors are like those of File.
-	Application func(file string, section *yaml.Node) (Requests, error)
+	// Application, if set, validates [Application.Section], and returns its [Requests]. Its errors are like those of File.
+	Application func(file string, section *yaml.Node) (read, write, keyed bool, err error)
 }
 
 // A SystemEntry describes a system.

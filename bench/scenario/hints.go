@@ -69,9 +69,9 @@ func (d *decoder) fieldHint(section, name string, known []string) string {
 		published := strings.HasPrefix(p.section, "reported") && !strings.HasPrefix(section, "reported")
 		// A field of a subsection may be indented too far, but is not meant for another part of the file.
 		unrelated := strings.Contains(section, ".") && !strings.HasPrefix(section, p.section)
-		// Nor is one of an application that the scenario does not have.
-		absent := p.section == "application" && !d.given(p.section)
-		return published || absent || unrelated || !p.isCalled(name) || here(p) && !slices.Contains(known, p.name)
+		// The args and env of a system are not meant for an application.
+		ofApplication := p.section == "application" && section == "systems[]"
+		return published || ofApplication || unrelated || !p.isCalled(name) || here(p) && !slices.Contains(known, p.name)
 	})
 	if i := slices.IndexFunc(meant, here); i >= 0 {
 		if meant[i].path() == "faults[].fault" {

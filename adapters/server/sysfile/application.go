@@ -28,7 +28,6 @@ import (
 // An Application is the section application of a scenario. It has the commands, templates and HTTP requests of a system file.
 type Application struct {
 	server.Application
-	Reads, Writes bool // it has such a request; the health check counts as a read if it is the only one
 
 	dir           string
 	command, args Command
@@ -57,7 +56,6 @@ func ParseApplication(file string, section *yaml.Node, dir string) (*Application
 	if err != nil {
 		return nil, r.at(section).errorf("application: %w", err)
 	}
-	a.Reads, a.Writes = a.client.Read != nil, a.client.Write != nil
 	a.Port, a.Keyed, a.Processes = a.client.Port, c.Keyed(), a.processes
 	a.NewClient = func(dial func(context.Context, string, string) (net.Conn, error)) (wire.Client, error) {
 		config := a.client
@@ -66,6 +64,16 @@ func ParseApplication(file string, section *yaml.Node, dir string) (*Application
 	}
 	_, err = a.render(0, host.Place{}, sampleDatabase())
 	return a, err
+}
+
+// CheckApplication is [ParseApplication] for a scenario's parser, and says which requests the application has. The health check
+// counts as a read if it is the only one.
+func CheckApplication(file string, section *yaml.Node) (read, write, keyed bool, err error) {
+	a, err := ParseApplication(file, section, "")
+	if err != nil {
+		return false, false, false, err
+	}
+	return a.client.Read != nil, a.client.Write != nil, a.Keyed, nil
 }
 
 func sampleDatabase() route.Database {

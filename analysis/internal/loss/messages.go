@@ -73,7 +73,14 @@ func (t *Fates) compareMessages() {
 	}
 	h := &MessageHistory{lostAfter: make(map[uint64]bool)}
 	t.Messages = h
-	h.deliveryResult = checkDelivery(t.messageSamples(&h.Unreadable))
+	h.deliveryResult = checkDelivery(func(yield func(*bench.Sample) bool) {
+		for s := range t.messageSamples(&h.Unreadable) {
+			isWorkload := s.Class == bench.Main || s.Class == bench.Attempt
+			if (!isWorkload || t.Facts.Application == nil) && !yield(s) { // an application publishes to its own queue, if at all
+				return
+			}
+		}
+	})
 	slices.SortFunc(h.Missing, func(a, b bench.Sample) int { return cmp.Compare(a.Sent, b.Sent) })
 	h.NotDrained = t.whyNotDrained()
 	for i := range h.Missing {

@@ -62,3 +62,14 @@ func TestMissingMessageIsLostOnlyAfterADrain(t *testing.T) {
 		t.Errorf("without a complete drain: %+v, want at most one lost message", got)
 	}
 }
+
+func TestRequestsToAnApplicationAreNoMessages(t *testing.T) {
+	s := brokerTrial()
+	if missing := Of(record.New(s.Input)).Messages.Missing; len(missing) != 1 {
+		t.Fatalf("%d messages are missing, want 1", len(missing))
+	}
+	s.Facts.Application = &results.Application{Instances: []string{"app1"}}
+	if missing := Of(record.New(s.Input)).Messages.Missing; len(missing) != 0 {
+		t.Errorf("the application's requests count as lost messages: %v", missing)
+	}
+}

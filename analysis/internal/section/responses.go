@@ -130,6 +130,9 @@ var noOps = []noOp{
 
 func (n noOp) in(trials []*analysis.Summary) (part, whole uint64) {
 	for _, t := range trials {
+		if a := t.Facts.Application; a != nil && !a.Keyed { // its responses are not examined
+			continue
+		}
 		p, w := n.count(&t.Responses)
 		part += p
 		whole += w

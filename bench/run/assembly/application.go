@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
-
-	yaml "go.yaml.in/yaml/v4"
 
 	"nines/adapters/server"
 	"nines/adapters/server/sysfile"
@@ -19,15 +16,6 @@ import (
 	"nines/internal/environ"
 	"nines/results"
 )
-
-// applicationRequests implements [scenario.Catalog].Application.
-func applicationRequests(file string, section *yaml.Node) (scenario.Requests, error) {
-	a, err := sysfile.ParseApplication(file, section, "")
-	if err != nil {
-		return scenario.Requests{}, err
-	}
-	return scenario.Requests{Read: a.Reads, Write: a.Writes, Keyed: a.Keyed}, nil
-}
 
 // checkFronted implements [scenario.SystemEntry].Fronted for a real server.
 func checkFronted(settings map[string]string) error {
@@ -64,29 +52,8 @@ func (x *Spec) applicationFacts() *results.Application {
 	if a == nil {
 		return nil
 	}
-	f := &results.Application{
-		Instances: chaos.InstanceNames(a.Instances), Keyed: a.Requests.Keyed && !setup.HasMessages(x.Scenario),
-		Settings: map[string]string{"instances": strconv.Itoa(a.Instances)},
-	}
-	add := func(path string, n *yaml.Node) {
-		words := []string{n.Value}
-		for _, item := range n.Content {
-			words = append(words, item.Value)
-		}
-		words[0] = path + "=" + words[0] // a name can mark its value as a secret
-		f.Settings[path] = strings.TrimSpace(strings.TrimPrefix(strings.Join(x.Secrets.Args(words), " "), path+"="))
-	}
-	for fields := a.Section().Content; len(fields) > 0; fields = fields[2:] {
-		switch name, value := fields[0].Value, fields[1]; name {
-		case "command", "args", "port", "restart":
-			add(name, value)
-		case "env":
-			for env := value.Content; len(env) > 0; env = env[2:] {
-				add("env."+env[0].Value, env[1])
-			}
-		}
-	}
-	return f
+	keyed := a.Requests.Keyed && !setup.HasMessages(x.Scenario)
+	return &results.Application{Instances: chaos.InstanceNames(a.Instances), Keyed: keyed, Settings: a.Settings(x.Secrets.Args)}
 }
 
 // startApplication is [trial.Config].StartApplication.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"nines/adapters/server/sysfile"
 	"nines/bench/run/registry"
 	"nines/bench/run/setup"
 	"nines/bench/scenario"
@@ -25,7 +26,7 @@ func CatalogOfAnyMachine() scenario.Catalog { return catalogWith(builtinHosts())
 
 func catalogWith(hosts []Host) scenario.Catalog {
 	cat := setup.CommonCatalog()
-	cat.File, cat.Application = fileEntry, applicationRequests
+	cat.File, cat.Application = fileEntry, sysfile.CheckApplication
 	for _, h := range hosts {
 		cat.Hosts = append(cat.Hosts, scenario.HostEntry{
 			Name: h.Name, Caps: h.Caps, Refuses: h.Refuses, Lacks: h.Lacks,
