@@ -27,7 +27,7 @@ func (t *trial) preload(ctx context.Context) ([]bench.Sample, error) {
 	kept := bufferRecorder{notify: t.Alive}
 	var errs errorLog
 	dialer := t.ownDialer()
-	if _, real := t.cluster.(serverCluster); real {
+	if _, real := t.cluster.(serverCluster); real || t.application != nil {
 		dialer = readback.DialFunc(t.dialLoader)
 	}
 	if c, ok := t.cluster.(serverFinder); ok {
