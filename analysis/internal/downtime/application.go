@@ -82,6 +82,9 @@ func (t *trial) addApplication(e *Episode, f record.Span, p Probes) {
 		return
 	}
 	ofService, _, _ := worstParts(f, p.cluster, p.writes)
+	if _, _, wasDown := downtimeOf([]outages{p.application}, f); wasDown && t.Kind().HasApplication() {
+		e.Unready = true
+	}
 	e.OutApplication = new(Sum(own))
 	e.OutBoth = Overlap(own, ofService)
 }

@@ -289,3 +289,18 @@ func TestPageOpensWithBothSides(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+// An application that an earlier fault left down casts no doubt on the database's downtime.
+func TestDeadApplicationLeavesDatabaseMeasured(t *testing.T) {
+	in := behindApplication(1, downDuring(10, 99))
+	second := in.Faults[0]
+	second.Start, second.Injected, second.HealFrom, second.End, second.Parts = 45*time.Second, 45*time.Second, 47*time.Second, 47*time.Second, nil
+	in.Faults = append(in.Faults, second)
+	s := analysis.Analyze(in, analysis.Options{})
+	if checks := metric.WriteDowntime.Metric().ChecksAffecting(&s, &s.Episodes[1], 1000); len(checks) > 0 {
+		t.Errorf("the write downtime is in doubt: %+v", *checks[0])
+	}
+	if s.Episodes[0].Unready || !s.Episodes[1].Unready {
+		t.Error("only the second fault began during an outage")
+	}
+}

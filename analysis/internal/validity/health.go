@@ -94,7 +94,7 @@ func (t *trial) baselineHealth(deadline time.Duration) (Gate, scope) {
 		case healthy:
 			return flaws.Unbounded(flaws.Recovery)
 		}
-		return t.unhealthy(before, deadline, p)
+		return t.unhealthy(before, withoutInFlight(t.Probes.DueIn(0, until), until, deadline), deadline, p)
 	}
 }
 
@@ -137,7 +137,7 @@ func (t *trial) checkHealthBefore(c *checklist, deadline time.Duration) {
 			case behind:
 				return flaws.Unbounded(append(flaws.WorkloadGroups(), flaws.OutageGroups()...)...)
 			}
-			return t.unhealthy(ops, deadline, p)
+			return t.unhealthy(ops, withoutInFlight(t.Probes.DueIn(from, to), start, deadline), deadline, p)
 		})
 	}
 }
@@ -154,8 +154,9 @@ func withoutInFlight(ops record.Ops, fault, deadline time.Duration) record.Ops {
 func HealthGate(episode int) string { return fmt.Sprintf("health before fault %d", episode+1) }
 
 // unhealthy estimates how failures that began before a period affect it. It assumes that they continued
-// at the rate seen in the given requests.
-func (t *trial) unhealthy(before record.Ops, deadline time.Duration, p *metricPeriod) []flaws.Impact {
+// at the rate seen in the given requests. An application can fail beside a healthy database, so only the probes of the
+// same time then cast doubt on the outages.
+func (t *trial) unhealthy(before, probes record.Ops, deadline time.Duration, p *metricPeriod) []flaws.Impact {
 	was := record.CountsOf(before, deadline)
 	failedBefore := float64(was.Due - was.OK)
 	notGoodBefore := float64(was.Due - was.Good)
@@ -167,10 +168,14 @@ func (t *trial) unhealthy(before record.Ops, deadline time.Duration, p *metricPe
 	}
 	now, failed, notGood := t.outcomes(p.load)
 	scale, bad := float64(now.Due)/float64(was.Due), notGoodBefore/float64(was.Due)
+	down := bad
+	if c := record.CountsOf(probes, deadline); t.Kind().HasApplication() && c.Due > 0 {
+		down = float64(c.Due-c.Good) / float64(c.Due)
+	}
 	return slices.Concat(
 		flaws.Unbounded(flaws.P90, flaws.P99, flaws.Tail, flaws.Recovery, flaws.OutageCount),
 		flaws.ByFraction(bad, flaws.P50, flaws.Throughput, flaws.Cost),
 		flaws.ByFraction(number.Ratio(scale*failedBefore, failed), flaws.Errors),
 		flaws.ByFraction(number.Ratio(scale*notGoodBefore, notGood), flaws.SLO),
-		flaws.ByTime(number.MS(bad)*p.length(), flaws.Downtime, flaws.Duration))
+		flaws.ByTime(number.MS(down)*p.length(), flaws.Downtime, flaws.Duration))
 }
