@@ -150,7 +150,7 @@ func (d *decoder) completeApplication(s *Scenario) {
 		derive(d, s, "load.rate", &s.Load.Rate, 50)
 	}
 	derive(d, s, "load.deadline", &s.Load.Deadline, time.Second)
-	derive(d, s, "probes.rate", &s.Probes.Rate, 20)
+	derive(d, s, "probes.rate", &s.Probes.Rate, 15)
 	derive(d, s, "probes.once", &s.Probes.Once, s.Probes.Rate > 0)
 	if s.Workload.Name != messages {
 		derive(d, s, "workload.name", &s.Workload.Name, "ycsb-d")

@@ -155,7 +155,7 @@ func probeFields(s *Scenario) []field {
 		about: "Probe requests per node per second. 0 turns probes off. A system file can lower the default, and " +
 			"the rate of a built-in scenario.",
 		codec:     frequency(&p.Rate, bounds{0, maxRate}),
-		byDefault: is(&p.Rate, 100).or("100 in total on an existing cluster, or `20` with an application"),
+		byDefault: is(&p.Rate, 100).or("100 in total on an existing cluster, or `15` with an application"),
 	}, {
 		name:      "once",
 		about:     "Write a new key with every probe, so that lost writes can be counted.",
