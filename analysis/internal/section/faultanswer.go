@@ -30,10 +30,14 @@ func measuredUnderFaults(systems []*view.System, m metric.Metric) bool {
 // downtimeMetrics chooses the times that tell what some faults cost. The first is the main one.
 func downtimeMetrics(run *view.Run, systems []*view.System, faults []view.Fault) []metric.Metric {
 	if hasMessages(run) {
-		if run.Any(func(f *results.Facts) bool { return f.Messages != nil && !f.Messages.Consumed }) {
-			return metrics(metric.PublishDowntime)
+		shown := metrics(metric.PublishDowntime)
+		if run.AnyKind(results.TrialKind.HasApplication) {
+			shown = append(shown, metrics(metric.ApplicationDowntime, metric.AddedDowntime)...)
 		}
-		return metrics(metric.PublishDowntime, metric.DeliveryDowntime, metric.BacklogTime)
+		if run.Any(func(f *results.Facts) bool { return f.Messages != nil && !f.Messages.Consumed }) {
+			return shown
+		}
+		return append(shown, metrics(metric.DeliveryDowntime, metric.BacklogTime)...)
 	}
 	downtime := run.DowntimeMetric().Metric()
 	shown := []metric.Metric{downtime}
