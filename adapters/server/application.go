@@ -34,7 +34,7 @@ type Application struct {
 
 const (
 	applicationStartTimeout = 2 * time.Minute
-	applicationPatience     = 5 * time.Second  // with a wrong port or response, unless the user has set a timeout
+	applicationReadyTimeout = 5 * time.Second  // with a wrong port or response, unless the user has set a timeout
 	applicationStopTimeout  = 10 * time.Second // from SIGTERM to SIGKILL
 )
 
@@ -177,8 +177,8 @@ func (s *Instances) start(ctx context.Context, in *instance, try func(context.Co
 			return exited
 		case ctx.Err() != nil:
 			return fmt.Errorf("%s: %w (%w)%s", in.place.Name, err, context.Cause(ctx), in.details())
-		case s.app.StartTimeout == 0 && time.Since(heard) > applicationPatience:
-			return fmt.Errorf("%s: %w%s\n  if it only needs more than %v to get ready, set application.start_timeout", in.place.Name, err, in.details(), applicationPatience)
+		case s.app.StartTimeout == 0 && time.Since(heard) > applicationReadyTimeout:
+			return fmt.Errorf("%s: %w%s\n  if it only needs more than %v to get ready, set application.start_timeout", in.place.Name, err, in.details(), applicationReadyTimeout)
 		}
 	}
 }

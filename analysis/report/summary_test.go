@@ -18,6 +18,7 @@ import (
 	"nines/analysis/internal/view"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/saturation"
+	"nines/bench"
 	"nines/results"
 	"nines/testbed/support/golden"
 )
@@ -307,4 +308,20 @@ func TestWatchSaysWhatIsNotCounted(t *testing.T) {
 	got := summaryOf(t, all, View{})
 	mustSay(t, got, "total downtime", "100 ms", "489 ms", "3.5 s")
 	golden.Open(t).Check(t, "summary", got)
+}
+
+func TestOneSystemUnderThreeFaultsFits25Lines(t *testing.T) {
+	const s = time.Second
+	var faults []bench.Interval
+	for i, name := range []string{"crash(leader)", "isolate(leader)", "pause(follower)"} {
+		f := killed(time.Duration(5+5*i)*s, time.Duration(8+5*i)*s)
+		f.Fault, f.Step = name, i
+		faults = append(faults, f)
+	}
+	in := served(func(x *bench.Sample) { failing(5*s, 6*s)(x); failing(10*s, 13*s)(x) }, unchanged, faults...)
+	for _, v := range []View{{Width: 80}, {TableWidth: 120}} {
+		if got := summaryOf(t, analyzed(in), v); strings.Count(got, "\n") > 25 || strings.Count(got, "crash(leader)") != 1 {
+			t.Errorf("want at most 25 lines, and one row for each fault:\n%s", got)
+		}
+	}
 }
