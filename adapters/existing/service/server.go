@@ -27,7 +27,7 @@ type outcome struct {
 	err error
 }
 
-// Processes returns nil, because the service runs already.
+// Processes returns nil, because nines does not start the service.
 func (*Server) Processes(int, []host.Place, *host.World) []host.Process { return nil }
 
 // Dial opens a session whose every operation is the node's probe.
