@@ -335,6 +335,7 @@ func setUpExampleDir(t *testing.T, repository string, all []example) {
 	}
 	for name, target := range map[string]string{
 		"docs":        "docs",
+		"orders.yaml": "docs/example/orders.yaml",
 		"k6.json.gz":  "cmd/internal/analyze/testdata/requestlogs/k6-one-of-three.json.gz",
 		"results.jtl": "cmd/internal/analyze/testdata/requestlogs/synthetic/jmeter-debug-sampler.jtl.gz",
 		"jepsen.edn":  "cmd/internal/analyze/testdata/histories/nemesis-stop-then-start.edn",
@@ -381,7 +382,11 @@ func setUpExampleDir(t *testing.T, repository string, all []example) {
 			if m[1] == "reference" {
 				target = filepath.Join(repository, "results", "reference")
 			}
-			if _, err := os.Lstat(m[0]); err != nil {
+			switch _, err = os.Lstat(m[0]); {
+			case err == nil:
+			case strings.Contains(m[1], "ttl"): // runs that stand side by side must be distinct
+				made("run", "--systems", "single", "--time", "virtual", "--rate", "50", "--set", "probes.rate=20", "-q", "--out", m[0])
+			default:
 				if err := os.Symlink(target, m[0]); err != nil {
 					t.Fatal(err)
 				}

@@ -33,7 +33,7 @@ func TestSlicesOfAScorecard(t *testing.T) {
 	exitsWith(t, exit.OK, sliceOf(command, root, 1, 4)...)
 	interruptAt(t, "trials in virtual time", sliceOf(command, root, 2, 4)...)
 	printed := mergeUnchanged(t, exit.Invalid, root, merged)
-	if !strings.Contains(printed, "Slices 3/4, 4/4 are missing. Slice 2/4 did not finish. There are no results for raft and 2pc.") {
+	if !strings.Contains(printed, "Slices 3/4, 4/4 are missing. Slice 2/4 did not finish. There are no results for paxos and raft.") {
 		t.Errorf("want the gaps in: %s", printed)
 	}
 	exitsWith(t, exit.Usage, sliceOf(append(command, "--seed", "7"), root, 2, 4)...)

@@ -56,7 +56,7 @@ func describe(cat *Catalog) (*describer, keywords) {
 	}
 	maps.Copy(root["properties"].(keywords)["matrix"].(keywords), keywords{
 		"properties":           d.axes,
-		"patternProperties":    keywords{`\[|^(systems|faults|load\.knee)\.`: keywords{"type": "array", "minItems": 1}},
+		"patternProperties":    keywords{`\[|^(systems|faults|load\.knee|application\.[a-z]+)\.`: keywords{"type": "array", "minItems": 1}},
 		"additionalProperties": false,
 	})
 	return d, root

@@ -48,6 +48,7 @@ func (d *decoder) completeURLs(s *Scenario) {
 	if !d.stated("nodes") {
 		s.Nodes = 1 + strings.Count(s.Systems[i].Settings["endpoints"], ",")
 	}
+	s.Probes.Once = s.Probes.Once && d.stated("probes.once") // a built-in scenario counts lost writes where it can
 	for _, field := range []string{"load.rate", "load.arrivals", "workload.preload", "probes.rate"} {
 		if !d.stated(field) { // completeShared replaces the value of a built-in scenario
 			delete(d.at, field)

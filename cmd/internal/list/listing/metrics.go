@@ -50,7 +50,7 @@ func CommonMetrics() Topic {
 	all := Metrics()
 	t := Topic{Name: "metrics", Note: useOfMetrics + " For the other metrics, add `--all`.", Whole: true}
 	for _, question := range [][]string{
-		{"How long was the service down?", "write_downtime", "read_downtime", "gap_total", "partial_outage", "application_downtime", "added_downtime", "connect_downtime", "write_availability"},
+		{"How long was the service down?", "write_downtime", "read_downtime", "gap_total", "partial_outage", "application_downtime", "connect_downtime"},
 		{"How many requests failed or were late?", "error_time", "error_rate", "success_ratio"},
 		{"Was data lost or wrong?", "lost_writes", "lost_messages", "stale_reads", "verdict"},
 		{"How did the system recover?", "outcome", "failovers", "full_redundancy"},
