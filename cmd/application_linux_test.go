@@ -39,16 +39,22 @@ func kvScenario(t *testing.T, application, others string) (file, dir string) {
 }
 
 func TestBrokenApplicationIsRefused(t *testing.T) {
-	for flaw, want := range map[string]string{
-		"exits": "RuntimeError: the license file is missing",
-		"port":  "it listens on port 9321, and not on 8080",
-		"fails": "it fails its first write: status 500: no such table",
+	for flaw, c := range map[string]struct {
+		want, read string
+		advice     bool // waiting could help
+	}{
+		"exits": {"RuntimeError: the license file is missing", "/kv/", false},
+		"port":  {"it listens on port 9321, and not on 8080", "/kv/", true},
+		"fails": {"it fails its first write: status 500: no such table", "/kv/", true},
+		"path":  {"no read returns their values: GET /vk/{{.Key}} responds with status 404", "/vk/", false},
 	} {
 		t.Run(flaw, func(t *testing.T) {
-			file, dir := kvScenario(t, "args: "+flaw+", env: {API_TOKEN: hunter2hunter2}, "+kvRequests, "")
+			requests := strings.Replace(kvRequests, `read: "/kv/`, `read: "`+c.read, 1)
+			file, dir := kvScenario(t, "args: "+flaw+", env: {API_TOKEN: hunter2hunter2}, "+requests, "")
 			out, errs, code := nines(t, "run", file, "--out", dir)
-			if code != exit.Usage || !strings.Contains(joinWords(errs), want) || strings.Contains(out+errs, "hunter2") {
-				t.Errorf("exit code %d, want %q in:\n%s%s", code, want, out, errs)
+			if code != exit.Usage || !strings.Contains(joinWords(errs), c.want) || strings.Contains(out+errs, "hunter2") ||
+				strings.Contains(joinWords(errs), "set application.start_timeout") != c.advice {
+				t.Errorf("exit code %d, want %q in:\n%s%s", code, c.want, out, errs)
 			}
 		})
 	}
@@ -69,7 +75,7 @@ func TestCheckCoversTheApplication(t *testing.T) {
 
 // The application keeps every other write only in its memory, from which it would also serve the final reads.
 func TestFaultsAndLossesOfTheApplication(t *testing.T) {
-	file, dir := kvScenario(t, "instances: 2, args: caches, env: {API_TOKEN: hunter2hunter2}, "+kvRequests,
+	file, dir := kvScenario(t, "instances: 2, args: caches, env: {API_TOKEN: hunter2hunter2, STRIPE: hunter2Zq81x}, "+kvRequests,
 		"duration: 7s\nfaults: [{at: 1s, for: 2s, fault: isolate(app)}, {at: 4s, for: 1s, fault: crash(app1)}]")
 	out, errs, code := ninesWithEnv(t, []string{"INHERITED_PASSWORD=hunter2inherited"}, "run", file, "--out", dir)
 	trial := resultdir.TrialPath(dir, "redis-1")

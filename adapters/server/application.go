@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"slices"
 	"strconv"
 	"sync"
@@ -25,7 +26,8 @@ type Application struct {
 	// StartTimeout limits the start of all instances. If it is 0, a default applies, and an instance that listens on another
 	// port or fails its requests is given up much sooner.
 	StartTimeout time.Duration
-	Keyed        bool // a read returns the value that a write gave its key
+	Keyed        bool   // a read returns the value that a write gave its key
+	Absence      string // describes such a read that finds no value
 	// Processes returns those of the instance with an index.
 	Processes func(index int, at host.Place, db route.Database) ([]host.Process, error)
 	// NewClient returns a client that opens its connections with dial.
@@ -178,7 +180,11 @@ func (s *Instances) start(ctx context.Context, in *instance, try func(context.Co
 		case ctx.Err() != nil:
 			return fmt.Errorf("%s: %w (%w)%s", in.place.Name, err, context.Cause(ctx), in.details())
 		case s.app.StartTimeout == 0 && time.Since(heard) > applicationReadyTimeout:
-			return fmt.Errorf("%s: %w%s\n  if it only needs more than %v to get ready, set application.start_timeout", in.place.Name, err, in.details(), applicationReadyTimeout)
+			advice := fmt.Sprintf("\n  if it needs more than %v to get ready, set application.start_timeout", applicationReadyTimeout)
+			if r, ok := errors.AsType[*wire.ResponseError](err); ok && r.Status < http.StatusInternalServerError {
+				advice = "" // it is ready, and waiting would not change the response
+			}
+			return fmt.Errorf("%s: %w%s%s", in.place.Name, err, in.details(), advice)
 		}
 	}
 }
@@ -249,7 +255,11 @@ func (s *Instances) tryRequests(ctx context.Context, in *instance) error {
 		case err != nil:
 			return fmt.Errorf("it fails its first %v: %w", op.Kind, err)
 		case s.app.Keyed && op.Kind == bench.Read && !missing && reply.Value != op.Key:
-			return errors.New("it acknowledges writes, but no read returns their values: check the read request, and that it stores them")
+			found := s.app.Absence
+			if reply.Value != bench.IdleValue {
+				found = "it responds with the value of another key"
+			}
+			return &wire.ResponseError{Err: fmt.Errorf("it acknowledges writes, but no read returns their values: %s: check the read request, and that it stores them", found)}
 		}
 	}
 	return nil

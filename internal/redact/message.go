@@ -57,10 +57,12 @@ var (
 	plainWord = regexp.MustCompile(`^[A-Za-z][a-z]*$`)
 )
 
+// minUnnamed is the length from which a value may be a secret although its name does not say so.
+const minUnnamed = 8
+
 // MayBeSecret reports whether a value that a server returned under a name may be a credential. It is not
 // if the name does not say so, and the value is short or a plain word: a role, a node or an ID.
 func MayBeSecret(name, value string) bool {
-	const minUnnamed = 8
 	name = strings.ToLower(name)
 	return isSecretName(name) || slices.Contains(queryNames, lastWord(name)) || len(value) >= minUnnamed && !plainWord.MatchString(value)
 }

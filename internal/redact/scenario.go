@@ -34,6 +34,9 @@ func (s *Secrets) HideScenario(text []byte) ([]byte, error) {
 	if _, err := mapScenario(text, learn, learn); err != nil {
 		return nil, err
 	}
+	var root yaml.Node
+	_ = yaml.Load(text, &root) // the first pass has read it
+	s.learnApplication(&root)
 	return mapScenario(text, s.Hide, s.hideDefinition)
 }
 

@@ -57,6 +57,9 @@ func ParseApplication(file string, section *yaml.Node, dir string) (*Application
 		return nil, r.at(section).errorf("application: %w", err)
 	}
 	a.Port, a.Keyed, a.Processes = a.client.Port, c.Keyed(), a.processes
+	if a.Keyed {
+		a.Absence = c.Absence()
+	}
 	a.NewClient = func(dial func(context.Context, string, string) (net.Conn, error)) (wire.Client, error) {
 		config := a.client
 		config.Dial = dial

@@ -67,8 +67,8 @@ func (x *Spec) startApplication(ctx context.Context, c bench.Cluster) (trial.App
 		return nil, errors.New("an application needs a real server that nines starts")
 	}
 	for _, variable := range environ.User() { // the application inherits them, and may log them
-		if name, _, _ := strings.Cut(variable, "="); name != "PWD" && name != "OLDPWD" {
-			x.Secrets.LearnArgs([]string{variable})
+		if name, value, _ := strings.Cut(variable, "="); name != "PWD" && name != "OLDPWD" {
+			x.Secrets.LearnInherited(name, value)
 		}
 	}
 	a.Keyed = a.Keyed && !setup.HasMessages(x.Scenario)

@@ -135,6 +135,15 @@ func (c *Client) Supports(kind bench.Kind) bool {
 // Keyed reports whether the write carries a key and a value, and the read a key. Only those of an application may not.
 func (c *Client) Keyed() bool { return c.keyed }
 
+// Absence describes the read of a [Client.Keyed] application that finds no value.
+func (c *Client) Absence() string {
+	response := "a body that matches read.absent"
+	if status := c.read.absent.status; status != 0 {
+		response = fmt.Sprintf("status %d", status)
+	}
+	return fmt.Sprintf("%s %s responds with %s", c.read.method, c.config.Read.Path, response)
+}
+
 // Setup implements [wire.Client]. It creates nothing.
 func (c *Client) Setup(_ context.Context, nodes []host.Place) error {
 	c.AllowRedirects(nodes)

@@ -26,6 +26,9 @@ func (r *response) String() string {
 	return fmt.Sprintf("status %d: %s", r.status, excerpt(string(r.body)))
 }
 
+// refuse returns err as the reason why the response is no success.
+func (r *response) refuse(err error) error { return &wire.ResponseError{Status: r.status, Err: err} }
+
 // excerpt shortens a server's text to one printable line.
 func excerpt(text string) string {
 	const maxLength = 200
@@ -71,9 +74,9 @@ func (s *selector) selects(r *response) bool {
 func (q *request) check(r *response) error {
 	switch {
 	case r.status/100 != 2:
-		return errors.New(r.String())
+		return r.refuse(errors.New(r.String()))
 	case q.match != nil && !q.match.Match(r.body):
-		return fmt.Errorf("the response does not match %#q: %s", q.match, r)
+		return r.refuse(fmt.Errorf("the response does not match %#q: %s", q.match, r))
 	}
 	return nil
 }
@@ -86,14 +89,14 @@ func (q *request) value(r *response) (uint64, error) {
 	case q.jsonPath != "":
 		var err error
 		if text, err = stringAt(r.body, q.jsonPath); err != nil {
-			return 0, fmt.Errorf("%w: %s", err, r)
+			return 0, r.refuse(fmt.Errorf("%w: %s", err, r))
 		}
 	case q.match != nil && q.match.NumSubexp() > 0:
 		text = q.match.FindStringSubmatch(text)[1]
 	}
 	id, ok := decodeValue(text)
 	if !ok {
-		return 0, fmt.Errorf("read %#q, which is no value that nines wrote", excerpt(text))
+		return 0, r.refuse(fmt.Errorf("read %#q, which is no value that nines wrote", excerpt(text)))
 	}
 	return id, nil
 }

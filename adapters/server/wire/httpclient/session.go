@@ -103,7 +103,7 @@ func (s *session) exchange(ctx context.Context, q *request, op *bench.Op) (*resp
 	maskValues(r.body)
 	switch {
 	case slices.ContainsFunc(s.client.rejected, func(rejected *selector) bool { return rejected.selects(r) }):
-		return nil, fmt.Errorf("%s: %w", r, bench.ErrRejected)
+		return nil, r.refuse(fmt.Errorf("%s: %w", r, bench.ErrRejected))
 	case q.absent.selects(r):
 		return nil, errAbsent
 	case q.conflict.selects(r):
