@@ -90,7 +90,7 @@ func TestCompressionIsOptional(t *testing.T) {
 		_, _ = io.WriteString(w, q.Header.Get("Accept-Encoding"))
 	}))
 	defer s.Close()
-	for cfg, want := range map[Config]string{{}: "gzip", {NoCompression: true}: ""} {
+	for want, cfg := range map[string]Config{"gzip": {}, "": {NoCompression: true}} {
 		q, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, s.URL, nil)
 		if _, got, err := openPool(t, cfg).Do(q, 100); err != nil || string(got) != want {
 			t.Errorf("%+v: got %q and %v, want %q", cfg, got, err, want)
