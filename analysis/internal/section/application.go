@@ -2,11 +2,14 @@ package section
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
+	"nines/bench"
 	"nines/internal/humanize"
 	"nines/results"
 	"nines/results/measure/faultexpr"
@@ -83,6 +86,37 @@ func applicationLeftDown(e *metric.Episode) (m Message, ok bool) {
 	}
 	m.Text = fmt.Sprintf("the application was still down when %s, %s after %s.", when, millis(until-since), event)
 	return m, until-max(since, last.Start) > own.Threshold+writes.Resolution
+}
+
+// instancesExited reports the instances that exited by themselves, in the first such trial of each system.
+func instancesExited(run *view.Run) (all []Message) {
+	exited := func(e bench.Event) bool { return e.Kind == bench.EventFailed }
+	for _, s := range byBase(run) {
+		trials := slices.DeleteFunc(slices.Clone(s.Trials), func(t *analysis.Summary) bool {
+			return t.Facts.Application == nil || !slices.ContainsFunc(t.Facts.Application.Events, exited)
+		})
+		if len(trials) == 0 {
+			continue
+		}
+		exits := slices.DeleteFunc(slices.Clone(trials[0].Facts.Application.Events), func(e bench.Event) bool { return !exited(e) })
+		var names, when []string
+		for _, e := range exits {
+			if !slices.Contains(names, e.Node) {
+				names, when = append(names, e.Node), append(when, e.Node+" at "+duration(e.At))
+			}
+		}
+		cause, _, _ := strings.Cut(exits[0].Detail, "\n")
+		text := fmt.Sprintf("%s, %s. The cause on %s: %s", inTrials(trials, s), humanize.All(when), names[0],
+			withFullStop(strings.TrimSuffix(cause, "; last output:")))
+		if len(exits) > len(names) {
+			text += fmt.Sprintf(" There were %d exits in all.", len(exits))
+		}
+		if slices.ContainsFunc(exits, func(e bench.Event) bool { return !e.WillRestart }) && trials[0].Facts.Application.Settings["restart"] != "on-failure" {
+			text += " To restart an instance that fails, set application.restart: on-failure."
+		}
+		all = append(all, Message{Severity: view.Warning, Label: "Application instances exited by themselves", Text: text})
+	}
+	return all
 }
 
 // applicationLoss divides the lost writes between the application and the probes, which bypass it.

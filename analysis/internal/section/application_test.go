@@ -304,3 +304,23 @@ func TestDeadApplicationLeavesDatabaseMeasured(t *testing.T) {
 		t.Error("only the second fault began during an outage")
 	}
 }
+
+func TestInstancesThatExitAreReported(t *testing.T) {
+	for _, restarts := range []bool{false, true} {
+		in := behindApplication(1, downDuring(10, 60))
+		in.Facts.Application.Events = []bench.Event{
+			{At: 5 * time.Second, Node: "app1", Kind: bench.EventKilled},
+			{At: 11 * time.Second, Node: "app2", Kind: bench.EventFailed, WillRestart: restarts, Detail: "node exited: exit status 1: Error: closed; last output:\n  stack"},
+			{At: 12 * time.Second, Node: "app1", Kind: bench.EventFailed, WillRestart: restarts},
+		}
+		headline, _ := summaryText(analysis.Analyze(in, analysis.Options{}))
+		for _, want := range []string{"Application instances exited by themselves", "app2 at 11 s and app1 at 12 s", "exit status 1: Error: closed."} {
+			if !strings.Contains(headline, want) {
+				t.Errorf("%q is missing from %s", want, headline)
+			}
+		}
+		if strings.Contains(headline, "application.restart: on-failure") == restarts {
+			t.Errorf("restarts is %v: %s", restarts, headline)
+		}
+	}
+}

@@ -57,6 +57,7 @@ func dataLoss(s *view.System) []Message { return append(provenLoss(s), unprovenL
 func provenLoss(s *view.System) []Message {
 	var (
 		keys, shown int
+		unstored    int
 		writes      analysis.Writes
 		violated    bool
 		waiver      string
@@ -68,7 +69,7 @@ func provenLoss(s *view.System) []Message {
 		for _, c := range t.Checks {
 			if c.Name == "durable" && c.Observed != analysis.VerdictOK {
 				keys, shown, violated = keys+c.Keys, shown+c.Lost, violated || c.Verdict == analysis.VerdictIllegal
-				waiver = cmp.Or(waiver, c.Waiver)
+				waiver, unstored = cmp.Or(waiver, c.Waiver), unstored+c.Unstored
 			}
 		}
 	}
@@ -84,7 +85,7 @@ func provenLoss(s *view.System) []Message {
 			m.Text = fmt.Sprintf("%s lost %s: %d of %d probe writes, and at least %d of the workload.",
 				s.Name, humanize.Count(writes.Lost, "acknowledged write"), writes.Lost-n, writes.Acknowledged-n, n)
 		}
-		if float64(writes.Lost) == lost.Estimate { // the value covers all trials
+		if float64(writes.Lost) == lost.Estimate && unstored == 0 { // the value covers all trials
 			m.Text += lossTiming(writes, s.Facts().Abandon)
 		}
 	case shown > 0 && shown >= keys:
@@ -98,6 +99,8 @@ func provenLoss(s *view.System) []Message {
 		m.Text += fmt.Sprintf(" Several faults could have lost %d of them; each counts for the first of those faults.", writes.Ambiguous)
 	}
 	switch {
+	case unstored > 0:
+		m.Text += fmt.Sprintf(" The application itself lost at least %d: no fault was active then, and the database kept later writes.", unstored)
 	case violated:
 	case waiver != "":
 		m.Severity = view.Warning

@@ -45,7 +45,7 @@ func (r *Report) summary() Summary {
 	case r.Run.Purpose == view.NegativeControl:
 		return controlsSummary(r)
 	}
-	s := Summary{Headline: slices.Concat(unfinishedOperations(r.All), partialViews(r.Run), findings(r.Run), applicationsLeftDown(r.All), replicasBehind(r.All), unrecovered(r.All), nodesLeftDown(r.All), stayedDown(r.All)), Tables: r.answers()}
+	s := Summary{Headline: slices.Concat(unfinishedOperations(r.All), partialViews(r.Run), findings(r.Run), applicationsLeftDown(r.All), instancesExited(r.All), replicasBehind(r.All), unrecovered(r.All), nodesLeftDown(r.All), stayedDown(r.All)), Tables: r.answers()}
 	for _, m := range consistency(r.Run) {
 		if m.Severity == view.Failure {
 			s.Headline = append(s.Headline, m)

@@ -32,16 +32,17 @@ type Check struct {
 	Isolation *Isolation `json:"isolation,omitempty"` // set only by the check named "isolated"
 
 	// Details of a violation or an observed anomaly, where known:
-	Keys    int            `json:"keys,omitempty"`    // number of keys with lost writes, or of locks with two holders
-	Lost    int            `json:"lost,omitempty"`    // number of acknowledged writes that are shown to be lost
-	Reads   *ReadAnomalies `json:"reads,omitempty"`   // set if the history is not linearizable
-	Fault   string         `json:"fault,omitempty"`   // the fault that most likely caused it, judging by time
-	Leaders string         `json:"leaders,omitempty"` // the leaders while the witness's operations ran
-	Anomaly string         `json:"anomaly,omitempty"` // the anomaly's name in the literature
-	Under   string         `json:"under,omitempty"`   // the faults that were active, in words
-	Witness []Witness      `json:"witness,omitempty"` // the operations that prove it, sorted by send time
-	Picture *Picture       `json:"picture,omitempty"` // a diagram of these operations
-	Around  []string       `json:"around,omitempty"`  // for an imported history: a text diagram of the witness, marked *, and nearby operations
+	Keys     int            `json:"keys,omitempty"`     // number of keys with lost writes, or of locks with two holders
+	Lost     int            `json:"lost,omitempty"`     // number of acknowledged writes that are shown to be lost
+	Unstored int            `json:"unstored,omitempty"` // of those, how many only the application can have lost
+	Reads    *ReadAnomalies `json:"reads,omitempty"`    // set if the history is not linearizable
+	Fault    string         `json:"fault,omitempty"`    // the fault that most likely caused it, judging by time
+	Leaders  string         `json:"leaders,omitempty"`  // the leaders while the witness's operations ran
+	Anomaly  string         `json:"anomaly,omitempty"`  // the anomaly's name in the literature
+	Under    string         `json:"under,omitempty"`    // the faults that were active, in words
+	Witness  []Witness      `json:"witness,omitempty"`  // the operations that prove it, sorted by send time
+	Picture  *Picture       `json:"picture,omitempty"`  // a diagram of these operations
+	Around   []string       `json:"around,omitempty"`   // for an imported history: a text diagram of the witness, marked *, and nearby operations
 }
 
 // Picture shows how the operations of a witness contradict each other.

@@ -37,6 +37,7 @@ func (t *trial) losses(checks []Check) []loss.Write {
 		*durable = waive(t.overwrittenLoss(all), durable.Waiver)
 	}
 	durable.Lost = len(all)
+	t.blameApplication(durable, all)
 	if doubtful {
 		all = append(all, t.unprovenLosses(all)...)
 	}
