@@ -143,9 +143,10 @@ func TestOrdersOfTheGuide(t *testing.T) {
 				t.Fatal(err)
 			}
 			r := runApplication(t, "patroni", "../docs/example/orders.yaml", "--duration", "70s", "--set", "matrix=",
+				"--set", "systems[0].retry_timeout=8s", // the isolated primary goes on for that long, so that a busy machine also has orders in the stall
 				"--set", "systems[0].replication="+replication, "--set", "application.instances=1", "--set", "application.env={RECONNECT_TIMEOUT: 2}",
 				"--set", fmt.Sprintf("application.command=[%q, %q, orders.py]", withCurl, python),
-				"--set", "faults=[{at: 4s, for: 64s, fault: isolate(leader)}, {at: 6s, for: 62s, fault: crash(leader)}]")
+				"--set", "faults=[{at: 4s, for: 64s, fault: isolate(leader)}, {at: 10s, for: 58s, fault: crash(leader)}]")
 			wantLostOrders(t, r, replication == "asynchronous")
 			wantAgreementWithCurl(t, r)
 		})
