@@ -30,6 +30,7 @@ var flagsByCommand = sync.OnceValue(func() map[string][]string {
 var (
 	namedFlag    = regexp.MustCompile(`[ (]--([a-z][a-z0-9-]*)`)
 	namedCommand = regexp.MustCompile(`nines ([a-z]+)`)
+	serverArgs   = regexp.MustCompile(`\bargs[.\w]*=-[^;(]*`) // a setting of a system, and no advice
 	sentenceEnd  = regexp.MustCompile(`\. |\n\n`)
 )
 
@@ -37,7 +38,7 @@ var (
 // another command that it names, or those of pgbench.
 func foreignFlags(command, output string) (wrong []string) {
 	for _, sentence := range sentenceEnd.Split(output, -1) {
-		sentence = joinWords(sentence)
+		sentence = serverArgs.ReplaceAllString(joinWords(sentence), "")
 		if strings.Contains(sentence, "pgbench") {
 			continue
 		}
@@ -72,6 +73,7 @@ func TestForeignFlagsAreDetected(t *testing.T) {
 	for text, want := range map[string]int{
 		"Lower\n--least to count them.":              1,
 		"Lower --deadline to count them.":            0,
+		"a with args=--x --y; b; lower --least":      1,
 		"Pass --least to nines watch.":               0,
 		"Use nines watch. Then lower --least again.": 1,
 	} {
