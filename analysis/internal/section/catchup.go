@@ -90,6 +90,12 @@ func catchUpTable(run *view.Run) Table {
 	return t
 }
 
+// catchUpIsANote reports whether a brief summary states only the longest catch-up. With several faults, the table would
+// push the first one off the screen.
+func catchUpIsANote(run *view.Run) bool {
+	return len(run.Systems) == 1 && len(run.Faults) > 2 && !injectionsOf(run.Systems[0], "").Value(metric.CatchUp.Metric()).Max().Censored
+}
+
 // catchUpOverview is the table for a summary, which has it only if some catch-up was slow.
 func catchUpOverview(r *Report) Table {
 	if !hasSlowCatchUp(r.Run) {
@@ -97,6 +103,7 @@ func catchUpOverview(r *Report) Table {
 	}
 	t := catchUpTable(r.Run)
 	t.keepFirst(summaryFaultRows)
+	t.detail = catchUpIsANote(r.Run)
 	good := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Heading == metric.GoodDuringCatchUp().Label })
 	someNotGood := func(row []Cell) bool { return row[good].Value.Estimate < 1 }
 	if good >= 0 && !slices.ContainsFunc(t.Rows, someNotGood) { // the latencies need the room
@@ -112,8 +119,12 @@ func catchUpOverview(r *Report) Table {
 	return t
 }
 
-// noteQuickCatchUps gives the longest catch-up, if none was slow enough for [catchUpOverview].
-func (t *Table) noteQuickCatchUps(systems []*view.System) {
+// noteQuickCatchUps gives the longest catch-up, unless [catchUpOverview] shows it. Only a slow one is more than a detail.
+func (t *Table) noteQuickCatchUps(run *view.Run, systems []*view.System) {
+	say := t.define
+	if hasSlowCatchUp(run) {
+		say = t.note
+	}
 	catchUp, longest := metric.CatchUp.Metric(), 0.0
 	for _, s := range systems {
 		for _, e := range injectionsOf(s, "").Episodes {
@@ -121,13 +132,13 @@ func (t *Table) noteQuickCatchUps(systems []*view.System) {
 				continue
 			}
 			x := catchUp.Episode(&e)
-			if e.Redundancy.Slow() || !x.Present() || x.Censored {
+			if e.Redundancy.Slow() && !catchUpIsANote(run) || !x.Present() || x.Censored {
 				return
 			}
 			longest = max(longest, x.Estimate, x.Floor)
 		}
 	}
 	if longest > 0 {
-		t.define(fmt.Sprintf("Full redundancy was back within %s after healing.", millis(analysis.MS(humanize.RoundUp(longest, 1)))))
+		say(fmt.Sprintf("Full redundancy was back within %s after healing.", millis(analysis.MS(humanize.RoundUp(longest, 1)))))
 	}
 }

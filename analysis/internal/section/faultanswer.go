@@ -127,7 +127,7 @@ func faultOverview(run *view.Run, systems []*view.System, faults []view.Fault, s
 	t.noteOtherFailovers(systems)
 	t.noteNeverCaughtUp(systems, faults)
 	if short {
-		t.noteQuickCatchUps(systems)
+		t.noteQuickCatchUps(run, systems)
 	}
 	t.noteBest(run)
 	return t
