@@ -43,7 +43,7 @@ func trialFiles() []resultFile {
 		{results.TxnsFile, "The steps of transactions, if the workload has any.", func(w *fieldWriter) { w.parquet(results.TxnsFile, reflect.TypeFor[results.TxnWriter]()) }},
 		{results.FaultsFile, "Each fault injection, with its observed effect.", jsonOf[bench.Interval]},
 		{results.EventsFile, "Leader changes, restarts and snapshots.", jsonOf[bench.Event]},
-		{results.PositionsFile, "The log position of each node, every 100 ms, if the system has [positions](../redundancy.md).", jsonOf[results.Positions]},
+		{results.PositionsFile, "The log position of each node, every 100 ms, if the system has [positions](../measurement.md#time-without-redundancy).", jsonOf[results.Positions]},
 		{results.FactsFile, "The trial's configuration and counters.", jsonOf[results.Facts]},
 		{results.FilesFile, "The size and the checksum of each file above, which together are the trial's records.", jsonOf[results.Files]},
 		{results.TrialSummaryFile, "All metrics, validity checks and consistency checks. It is a cache: every command computes it again if another build of nines wrote it.", jsonOf[analysis.Summary]},

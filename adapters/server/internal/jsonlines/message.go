@@ -1,5 +1,5 @@
 // Package jsonlines speaks Maelstrom's protocol with a child process: one JSON message per line on its
-// standard input and output. Drivers and Maelstrom nodes both use it. docs/drivers.md describes it.
+// standard input and output. Drivers and Maelstrom nodes both use it. docs/system-files.md#drivers describes it.
 package jsonlines
 
 import (
