@@ -119,6 +119,9 @@ func fillRow(r *scorecard.Row, s *view.Score) {
 	r.Verdict = s.Verdict
 	r.Expected = s.ViolationExpected()
 	r.Incomplete = s.Incomplete()
+	if r.OverloadedIn = ""; s.Overload != nil {
+		r.OverloadedIn = s.Overload.Step
+	}
 }
 
 func fillCosts(r *scorecard.Row, s *view.Score) {
@@ -133,6 +136,8 @@ func fillCosts(r *scorecard.Row, s *view.Score) {
 }
 
 func fillContention(r *scorecard.Row, c view.ScoreContention) {
+	r.ConflictP50 = storedValue(c.SomeP50)
+	r.ConflictP99 = storedValue(c.SomeP99)
 	r.HotKeyP50 = storedValue(c.P50)
 	r.HotKeyP99 = storedValue(c.P99)
 	r.HotKeyCrash = storedValue(c.Crash)

@@ -107,6 +107,9 @@ func systemRow(s *scorecard.Row) (r csvRow) {
 	r.addValue("crash_other_shards_write_downtime_ms", s.OtherShards)
 	r.addValue("restart_to_full_redundancy_ms", s.RedundancyAfterRestart)
 	r.addValue("reconnection_to_full_redundancy_ms", s.RedundancyAfterPartition)
+	r.addValue("conflicts_p50_ms", s.ConflictP50)
+	r.addValue("conflicts_p99_ms", s.ConflictP99)
+	r.add("overloaded_in", s.OverloadedIn)
 	return r
 }
 

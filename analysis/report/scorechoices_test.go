@@ -46,6 +46,40 @@ func onNodes(nodes int, throughput, busiest float64) analysis.Summary {
 	return s
 }
 
+func committing(name string, offered, commits float64) scorecard.Row {
+	s := steady(offered, 1)
+	s.Throughput = commits
+	return withStep(commitRow(name, 1000, 1500), scorecard.FewAccountsStep, s)
+}
+
+// lateIn adds a step in which half of the requests miss the deadline of 100 ms.
+func lateIn(r scorecard.Row, step string) scorecard.Row { return withStep(r, step, steady(100, 100)) }
+
+func TestOfferedRateIsALowerBound(t *testing.T) {
+	c, _, summary := writeScorecardFor(t, View{}, committing("all", 100, 100), committing("few", 100, 20))
+	if all, few := c.Rows[0].FewAccountsCommits, c.Rows[1].FewAccountsCommits; !all.AtLeast || few.AtLeast {
+		t.Errorf("all of the offered rate is %+v, and a fifth is %+v", all, few)
+	}
+	mustSay(t, between(t, summary, "What to choose", "Outages and latency"), "≥ 100", "no valid trial had enough load")
+}
+
+func TestScorecardSaysWhyItLeavesASystemOut(t *testing.T) {
+	c, _, summary := writeScorecardFor(t, View{}, scoredRow("slow", 1000, 3), lateIn(scoredRow("late", 1000, 1), scorecard.RegionStep))
+	mustSay(t, summary, "Not chosen: late cannot carry 100 requests/s without faults", "late/regions")
+	mustNotSay(t, summary, "What to choose")
+	if c.Rows[0].OverloadedIn != "" || c.Rows[1].OverloadedIn != scorecard.RegionStep {
+		t.Errorf("overloaded in %q and %q", c.Rows[0].OverloadedIn, c.Rows[1].OverloadedIn)
+	}
+}
+
+func TestNoCapacityAboveARateThatOverloads(t *testing.T) {
+	row := withStep(scoredRow("system", 1000, 1), scorecard.CapacityStep, onNodes(3, 60, 1), onNodes(9, 2000, 0.7))
+	c, _, _ := writeScorecard(t, withStep(row, scorecard.NodeLoadStep, onNodes(3, 50, 1), onNodes(9, 50, 0.1)))
+	if sizes := c.Rows[0].Sizes; sizes[0].Capacity.Value == nil || sizes[1].Capacity.Missing != "overloaded" {
+		t.Errorf("got %+v", sizes)
+	}
+}
+
 func TestWhatToChoose(t *testing.T) {
 	qualified := inRegions("near", 30)
 	qualified.Steps.Faults.Trials[0].Facts.Implementation = results.Implementation{Qualifiers: []string{"no leases"}}
@@ -70,7 +104,18 @@ func TestWhatToChoose(t *testing.T) {
 			[]scorecard.Row{inRegions("far", 60), inRegions("near", 30), withViolation(inRegions("unsafe", 1), "crash(follower)")}, "near"},
 		{"a significant difference", "Failover after a crash", []scorecard.Row{scoredRow("slow", 1000, 3), scoredRow("quick", 1000, 1)}, "quick"},
 		{"no significant difference", "Failover after a crash", []scorecard.Row{scoredRow("one", 1000, 1.05), scoredRow("twin", 1000, 1)}, ""},
-		{"a lower bound that is low", "Requests/s on 9 nodes", []scorecard.Row{sized("stalled", 200, 0.1), sized("busy", 800, 1)}, "busy"},
+		{"a lower bound that is low", "Requests/s on 9 nodes", []scorecard.Row{sized("waiting", 200, 0.1), sized("busy", 800, 1)}, ""},
+		{"a lower bound behind a third system", "Requests/s on 9 nodes",
+			[]scorecard.Row{sized("waiting", 200, 0.1), sized("slow", 400, 1), sized("busy", 800, 1)}, ""},
+		{"the offered rate", "Commits/s, few accounts", []scorecard.Row{committing("all", 100, 100), committing("few", 100, 20)}, "all"},
+		{"a lower offered rate", "Commits/s, few accounts", []scorecard.Row{committing("all", 100, 100), committing("more", 1000, 500)}, ""},
+		{"late without faults", "Failover after a crash",
+			[]scorecard.Row{scoredRow("slow", 1000, 3), scoredRow("quick", 1000, 1), lateIn(scoredRow("late", 1000, 0.3), scorecard.ProposerStep)}, "quick"},
+		{"late only on a hot key", "Failover after a crash",
+			[]scorecard.Row{scoredRow("slow", 1000, 3), lateIn(scoredRow("quick", 1000, 1), scorecard.HotKeyStep)}, "quick"},
+		{"the tail under conflicts", "p99 at 10% conflicts", []scorecard.Row{
+			withStep(inRegions("leaderless", 30), scorecard.ConflictStep, steady(100, 90)),
+			withStep(inRegions("leader", 60), scorecard.ConflictStep, steady(100, 60))}, "leader"},
 		{"a lower bound that is high", "Requests/s on 9 nodes", []scorecard.Row{sized("spread", 2000, 0.7), sized("busy", 800, 1)}, "spread"},
 	} {
 		_, dir, _ := writeScorecard(t, c.rows...)
@@ -147,13 +192,14 @@ func TestCostIsDividedIntoIdleAndFurther(t *testing.T) {
 func TestScorecardBySize(t *testing.T) {
 	row := withStep(scoredRow("system", 1000, 1), scorecard.CapacityStep, onNodes(9, 2000, 0.7), onNodes(3, 900, 1))
 	row = withStep(row, scorecard.NodeLoadStep, onNodes(3, 100, 0.25), onNodes(9, 50, 0.1))
+	row.Steps.NodeLoad.Trials[1].Facts.Rate = 5000
 	c, dir, _ := writeScorecard(t, row)
 	small, large := c.Rows[0].Sizes[0], c.Rows[0].Sizes[1]
 	if small.Nodes != 3 || *small.Capacity.Value != 900 || small.Capacity.AtLeast || *small.Busiest.Value != 0.25 {
 		t.Errorf("a saturated node that sustains the fixed rate: %+v", small)
 	}
 	if !large.Capacity.AtLeast || large.Busiest.Missing != "overloaded" || c.Rows[0].Incomplete {
-		t.Errorf("no saturated node, and half of the fixed rate: %+v", large)
+		t.Errorf("no saturated node, and a part of the fixed rate: %+v", large)
 	}
 	text, err := os.ReadFile(filepath.Join(dir, scorecard.SizesCSV))
 	if err != nil {

@@ -126,6 +126,7 @@ type Row struct {
 	Faults          []Fault          `json:"faults,omitempty"`
 	Verdict         analysis.Verdict `json:"verdict"`
 	Expected        bool             `json:"violation_expected,omitempty"` // the protocol is known to be unsafe under that fault
+	OverloadedIn    string           `json:"overloaded_in,omitempty"`      // the step whose ordinary load it did not carry
 
 	IdleMessages  Value `json:"idle_messages_per_s,omitzero"`
 	IdleSyncs     Value `json:"idle_fsyncs_per_s,omitzero"`
@@ -136,6 +137,8 @@ type Row struct {
 	ReadP50       Value `json:"low_rate_read_p50_ms,omitzero"`
 	RegionReadP50 Value `json:"three_regions_read_p50_ms,omitzero"`
 
+	ConflictP50         Value `json:"conflicts_p50_ms,omitzero"`
+	ConflictP99         Value `json:"conflicts_p99_ms,omitzero"`
 	HotKeyP50           Value `json:"hot_key_p50_ms,omitzero"`
 	HotKeyP99           Value `json:"hot_key_p99_ms,omitzero"`
 	HotKeyCrash         Value `json:"hot_key_crash_write_downtime_ms,omitzero"`

@@ -17,6 +17,7 @@ const (
 	ReadStep         = "reads"
 	RegionStep       = "regions"
 	RegionReadStep   = "region-reads"
+	ConflictStep     = "conflicts"
 	HotKeyStep       = "hot-key"
 	FewAccountsStep  = "few-accounts"
 	ProposerStep     = "all-nodes"
@@ -35,6 +36,7 @@ type Steps struct {
 	Faults, MoreFaults, Throttle      Step
 	Idle, Cost, Reads                 Step
 	Regions, RegionReads, Proposers   Step
+	Conflicts                         Step
 	HotKey, HotKeyFaults, FewAccounts Step
 	NodeLoad, Capacity                Step
 	Search, Load                      Step
@@ -48,7 +50,7 @@ func (s *Steps) ByName() map[string]*Step {
 		FaultStep: &s.Faults, MoreFaultsStep: &s.MoreFaults, ThrottleStep: &s.Throttle,
 		IdleStep: &s.Idle, CostStep: &s.Cost, ReadStep: &s.Reads,
 		RegionStep: &s.Regions, RegionReadStep: &s.RegionReads, ProposerStep: &s.Proposers,
-		HotKeyStep: &s.HotKey, HotKeyFaultsStep: &s.HotKeyFaults, FewAccountsStep: &s.FewAccounts,
+		ConflictStep: &s.Conflicts, HotKeyStep: &s.HotKey, HotKeyFaultsStep: &s.HotKeyFaults, FewAccountsStep: &s.FewAccounts,
 		NodeLoadStep: &s.NodeLoad, CapacityStep: &s.Capacity,
 		SearchStep: &s.Search, LoadStep: &s.Load,
 	}

@@ -121,6 +121,9 @@ func (f *formatter) cell(c section.Cell) Text {
 		return t
 	}
 	v := *c.Value
+	if c.NoUnit {
+		v.Unit = metric.Plain
+	}
 	if t.Main = f.estimate(v, c.Signed); !v.Present() {
 		return t
 	}
@@ -314,7 +317,12 @@ func legend(cells []section.Cell) (notes []string) {
 	if has(func(_ section.Cell, v view.Value) bool { return v.Unprobed() }) {
 		notes = append(notes, "≥ and ≤ mark bounds: a shard that was not probed may have been worse.")
 	}
-	if has(func(c section.Cell, v view.Value) bool { return cutShort(v) && (v.Unit != metric.Ratio || c.Signed) }) {
+	if has(func(c section.Cell, v view.Value) bool { return cutShort(v) && v.Unit == metric.PerSecond }) {
+		notes = append(notes, "≥ A lower bound on a rate: no valid trial had enough load to find the limit.")
+	}
+	if has(func(c section.Cell, v view.Value) bool {
+		return cutShort(v) && v.Unit != metric.PerSecond && (v.Unit != metric.Ratio || c.Signed)
+	}) {
 		notes = append(notes, "≥ A lower bound: the fault or measurement ended before the value was reached.")
 	}
 	if has(func(c section.Cell, v view.Value) bool {

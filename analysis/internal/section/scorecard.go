@@ -54,6 +54,9 @@ func NewScorecard(c *scorecard.Card, scores []view.Score) *Scorecard {
 		case len(score.Violations) > 0:
 			s.Failures = append(s.Failures, scoreViolation(score))
 		}
+		if o := scores[i].Overload; o != nil {
+			s.Verdicts = append(s.Verdicts, notCarried(scores[i].Name, o))
+		}
 		s.Warnings = append(s.Warnings, scoreWarnings(&scores[i])...)
 	}
 	s.Warnings = slices.Concat(s.Warnings, comparability(scores), unequalMachines(c))
@@ -91,6 +94,12 @@ func (s *Scorecard) Summaries() []Summary {
 		all = append(all, next)
 	}
 	return all
+}
+
+func notCarried(system string, o *view.ScoreOverload) Message {
+	return Message{Severity: view.Warning, Label: "Not chosen", Text: fmt.Sprintf(
+		"%s cannot carry %s requests/s without faults: %.0f%% succeeded within %s. See %s.",
+		system, humanize.Three(o.Trial.Facts.Rate), 100*o.Good, duration(o.Trial.Facts.Deadline), path.Join(system, o.Step))}
 }
 
 // scoreWarnings explains what a system has lost, and its values that are missing or marked.
@@ -151,6 +160,7 @@ func scoreWarnings(s *view.Score) (all []Message) {
 	invalid(scorecard.ProposerStep, "latency", s.AllNodesP99, s.AllNodesGood)
 	invalid(scorecard.ReadStep, "latency", s.ReadP50)
 	invalid(scorecard.RegionReadStep, "latency", s.RegionReadP50)
+	invalid(scorecard.ConflictStep, "latency", s.Contention.SomeP50, s.Contention.SomeP99)
 	invalid(scorecard.HotKeyStep, "result", s.Contention.P50, s.Contention.P99, s.Contention.HotKey)
 	invalid(scorecard.HotKeyFaultsStep, "downtime", s.Contention.Crash, s.Contention.FollowerCrash)
 	invalid(scorecard.FewAccountsStep, "throughput", s.Contention.FewAccounts)

@@ -25,7 +25,8 @@ func choices(c *scorecard.Card, scores []view.Score) (all []Table) {
 				t.addChoice(g, class)
 			}
 			t.define(fmt.Sprintf("Each chosen system beats all the others significantly, or by %.0f%% if a value has no confidence interval. "+
-				"The result is their worst. A goal without such a difference is left out, as is a system that did not pass.", 100*view.Margin))
+				"The result is their worst. A goal is left out if it has no such difference, or if a bound could reverse it. "+
+				"A system is left out if it did not pass, or cannot carry the ordinary load.", 100*view.Margin))
 			all = append(all, t)
 		}
 	}
@@ -53,7 +54,8 @@ func joinedChoices(tables []Table) []Table {
 
 func (t *Table) addChoice(g goal, class []view.Score) {
 	eligible := g.eligible(class)
-	chosen, others := g.winners(g.rivalsIn(eligible))
+	rivals := g.rivalsIn(eligible)
+	chosen, others := g.winners(rivals)
 	if len(others) == 0 {
 		return
 	}
@@ -69,8 +71,12 @@ func (t *Table) addChoice(g goal, class []view.Score) {
 	if len(eligible) < len(class) {
 		t.note("Unreplicated systems are not ranked in speed, nor leaderless ones in failover.")
 	}
+	beats := g.beatsAmong(rivals)
 	for i := range chosen {
 		t.noteIsolation(&chosen[i])
+		if slices.ContainsFunc(chosen, func(other view.Score) bool { return beats(&other, &chosen[i]) }) {
+			t.note(g.name + ": the chosen systems also differ from each other.")
+		}
 	}
 }
 

@@ -6,10 +6,10 @@ import (
 	"math"
 	"slices"
 
-	"nines/analysis"
 	"nines/analysis/internal/metric"
 	"nines/analysis/internal/view"
 	"nines/analysis/rounds"
+	"nines/analysis/saturation"
 	"nines/analysis/scorecard"
 )
 
@@ -43,8 +43,9 @@ func goalsOf(c *scorecard.Card, class *view.ScoreFaults) []goal {
 		yearGoal(),
 		failoverGoal(),
 		{name: "Follower crash, hot key", result: func(s *view.Score) view.Value { return s.Contention.FollowerCrash }},
-		{name: fmt.Sprintf("Sum of all %d faults", len(class.Rows)), needsLeader: true, result: (*view.Score).TotalOutage, ranking: rankTotals},
+		{name: fmt.Sprintf("Sum of all %d faults", len(class.Rows)), needsLeader: true, result: (*view.Score).TotalOutage},
 		latency,
+		{name: "p99 at 10% conflicts", result: func(s *view.Score) view.Value { return s.Contention.SomeP99 }},
 		{name: "Latency on a hot key", result: func(s *view.Score) view.Value { return s.Contention.P50 }},
 		capacity,
 		throughputGoal(c),
@@ -76,15 +77,6 @@ func yearCell(s *view.Score) Cell {
 	}
 	e := s.Steps.Year.Expected
 	return text(estimateText(e.Value, e.Extrapolated))
-}
-
-// rankTotals compares the sums of all faults as they were scheduled, although longer faults would raise some.
-func rankTotals([]view.Score) func(a, b *view.Score) bool {
-	return func(a, b *view.Score) bool {
-		x := a.TotalOutage()
-		x.Censored = false
-		return view.ClearlyBelow(x, b.TotalOutage())
-	}
 }
 
 // failoverGoal follows the ranking in the table of faults.
@@ -124,7 +116,9 @@ func throughputGoal(c *scorecard.Card) goal {
 		moreIsBetter: true,
 		result: func(s *view.Score) view.Value {
 			if y := inRounds(s); y.Throughput > 0 && !s.Facts().Implementation.OwnFiles { // own files pay for real fsyncs
-				return view.Exact(metric.PerSecond, y.Throughput)
+				v := view.Exact(metric.PerSecond, y.Throughput)
+				v.Value = v.CensoredIf(lacksSessions(s.Steps.Found.Closed))
+				return v
 			}
 			return view.Absent(metric.NotMeasured)
 		},
@@ -134,24 +128,47 @@ func throughputGoal(c *scorecard.Card) goal {
 	}
 }
 
+// lacksSessions reports whether the throughput of a closed loop still followed its sessions at the largest number of them.
+func lacksSessions(closed []saturation.Closed) bool {
+	if len(closed) < 2 {
+		return false
+	}
+	fewer, most := closed[len(closed)-2], closed[len(closed)-1]
+	return most.Throughput/fewer.Throughput > max(1.5, float64(most.Sessions)/float64(fewer.Sessions)/2)
+}
+
+// hiddenByBound reports whether a bound leaves open if a is better than b. The winner's worst possible value must beat
+// the rival's best possible one, so the result that has to be the smaller one must not be a lower bound.
+func (g goal) hiddenByBound(a, b *view.Score) bool {
+	if g.moreIsBetter {
+		return g.result(b).Censored
+	}
+	return g.result(a).Censored
+}
+
 func (g goal) clearlyBeats(a, b *view.Score) bool {
 	x, y := g.result(a), g.result(b)
 	switch {
 	case !y.Present(): // it is overloaded
 		return x.Present()
 	case g.moreIsBetter:
-		y.Censored = false // it reached no more with the clients that all systems had
 		return view.ClearlyBelow(y, x)
 	}
 	return view.ClearlyBelow(x, y)
 }
 
+// beatsAmong returns the test of whether one of the rivals is better than another.
+func (g goal) beatsAmong(rivals []view.Score) func(a, b *view.Score) bool {
+	differs := g.clearlyBeats
+	if g.ranking != nil {
+		differs = g.ranking(rivals)
+	}
+	return func(a, b *view.Score) bool { return differs(a, b) && !g.hiddenByBound(a, b) }
+}
+
 // winners returns the fewest of the sorted rivals that each beat all the others. Without such a split, all are chosen.
 func (g goal) winners(rivals []view.Score) (chosen, others []view.Score) {
-	beats := g.clearlyBeats
-	if g.ranking != nil {
-		beats = g.ranking(rivals)
-	}
+	beats := g.beatsAmong(rivals)
 	for n := 1; n < len(rivals); n++ {
 		tiesWithAnother := func(a view.Score) bool {
 			return slices.ContainsFunc(rivals[n:], func(b view.Score) bool { return !beats(&a, &b) })
@@ -172,12 +189,12 @@ func (g goal) eligible(class []view.Score) []view.Score {
 	})
 }
 
-// rivalsIn returns those of the systems that passed and have a valid result, from the best result to the worst.
+// rivalsIn returns those of the systems that can be chosen and have a valid result, from the best result to the worst.
 func (g goal) rivalsIn(eligible []view.Score) []view.Score {
 	rivals := slices.DeleteFunc(slices.Clone(eligible), func(s view.Score) bool {
 		v := g.result(&s)
 		measured := v.Present() && v.Validity.Status == view.Valid || v.Missing == metric.Overloaded
-		return !measured || s.Verdict != analysis.VerdictOK
+		return !measured || !s.Choosable()
 	})
 	rank := func(s *view.Score) float64 {
 		switch v := g.result(s); {
@@ -198,9 +215,6 @@ func (g goal) cellOf(s *view.Score) Cell {
 		return g.cell(s)
 	}
 	v := g.result(s)
-	v.Resolution = 0                // the table from which it comes states the accuracy
-	if v.Unit == metric.PerSecond { // the name of the goal has it
-		v.Unit = metric.Plain
-	}
-	return value(v)
+	v.Resolution = 0                                           // the table from which it comes states the accuracy
+	return Cell{Value: &v, NoUnit: v.Unit == metric.PerSecond} // the name of the goal has that unit
 }

@@ -99,11 +99,16 @@ func (k scoreKind) contention() Table {
 		return t
 	}
 	t := k.table("Writes to a hot key, in 3 regions",
+		scoreColumn{"10% of writes: p50", func(s *view.Score) view.Value { return s.Contention.SomeP50 }},
+		scoreColumn{"10% of writes: p99", func(s *view.Score) view.Value { return s.Contention.SomeP99 }},
 		scoreColumn{"p50", func(s *view.Score) view.Value { return s.Contention.P50 }},
 		scoreColumn{"p99", func(s *view.Score) view.Value { return s.Contention.P99 }},
 		scoreColumn{"downtime if the leader crashes", func(s *view.Score) view.Value { return s.Contention.Crash }},
 		scoreColumn{"downtime if a follower crashes", func(s *view.Score) view.Value { return s.Contention.FollowerCrash }})
 	t.note("At " + k.rate(trial) + " to one key, from clients in every region. Without a leader, both crashes hit a random node.")
+	if k.firstTrial(scorecard.ConflictStep) != nil {
+		t.note("10% of writes: only that fraction goes to the hot key, and the others hardly conflict.")
+	}
 	t.noteOverload()
 	return t
 }

@@ -41,6 +41,7 @@ func (k scoreKind) overview() Table {
 		crash,
 		{"follower crash, hot key", func(s *view.Score) view.Value { return s.Contention.FollowerCrash }},
 		regions,
+		{"p99 at 10% conflicts", func(s *view.Score) view.Value { return s.Contention.SomeP99 }},
 		{"p50, hot key", func(s *view.Score) view.Value { return s.Contention.P50 }},
 	}
 	if k.commit {
@@ -61,7 +62,7 @@ func (k scoreKind) overview() Table {
 	t.Columns = slices.Insert(t.Columns, 1, numberColumn("downtime per year"))
 	t.define("The downtime per year counts crashes and isolated nodes, under a load with hardly any conflicts.")
 	if slices.ContainsFunc(k.scores, func(s view.Score) bool { return len(s.Steps.HotKey.Trials) > 0 }) {
-		t.define("The hot key and the few accounts are in 3 regions.")
+		t.define("The conflicts, the hot key and the few accounts are in 3 regions.")
 	}
 	return t
 }

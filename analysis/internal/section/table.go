@@ -65,6 +65,7 @@ type Cell struct {
 	OfBase bool        // show the value as a part of its base: 177 of 612
 	Signed bool        // the value is a change
 	Bounds bool        // show the value's lower and upper bounds as its range
+	NoUnit bool        // omit the unit of a rate, which the row names
 	Best   bool        // the value is significantly the best
 	// Complement shows 1 minus the value, and turns its bounds around: a fraction of downtime as availability.
 	Complement bool

@@ -35,6 +35,7 @@ type Score struct {
 	Faults                    *ScoreFaults // the table of its class; nil if its faults did not run
 	Verdict                   analysis.Verdict
 	Violations                []*analysis.Summary
+	Overload                  *ScoreOverload // nil if it carries the ordinary load
 
 	MessageCost, SyncCost  ScoreCost
 	ReadP50, RegionReadP50 Value
@@ -98,6 +99,7 @@ func scoreOf(r *scorecard.Row) Score {
 		RegionP50:       in(scorecard.RegionStep, metric.ResponseP50),
 		AllNodesP99:     in(scorecard.ProposerStep, metric.ResponseP99),
 		AllNodesGood:    in(scorecard.ProposerStep, metric.SuccessRatio),
+		Overload:        overloadOf(r),
 		skipped:         skippedSteps(r),
 		Crash:           faults.scoredUnder(scorecard.Crash, downtime),
 		Partition:       faults.scoredUnder(scorecard.Partition, downtime),
@@ -145,6 +147,9 @@ func scoreOf(r *scorecard.Row) Score {
 	}
 	return s
 }
+
+// Choosable reports whether the scorecard may advise the system for some goal.
+func (s *Score) Choosable() bool { return s.Verdict == analysis.VerdictOK && s.Overload == nil }
 
 // Replicated reports whether the system, or each of its shards, has several nodes.
 func (s *Score) Replicated() bool {

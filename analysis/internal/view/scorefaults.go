@@ -121,8 +121,8 @@ func (s *Score) CellUnder(fault string) FaultCell {
 }
 
 // TotalOutage adds up the system's column in the table of faults. The ends of its interval are the sums of those of the
-// cells, which makes it wider than a confidence interval. It is absent unless every cell can be ranked. It is a lower
-// bound if a cell is, but its interval is that for faults of the scheduled lengths: few systems recover from all.
+// cells, which makes it wider than a confidence interval. It is absent unless every cell can be ranked. It is the sum for
+// faults of the scheduled lengths, so an outage that the healing ended does not make it a bound: few systems recover from all.
 func (s *Score) TotalOutage() Value {
 	total := Exact(metric.Milliseconds, 0)
 	total.Lo, total.Hi = 0, 0
@@ -132,7 +132,7 @@ func (s *Score) TotalOutage() Value {
 		if unranked || !v.Present() || !v.HasInterval() {
 			return Absent(metric.NotApplicable)
 		}
-		total.Value = total.Map(func(sum float64) float64 { return sum + v.Estimate }).CensoredIf(c.Outage.Censored)
+		total.Value = total.Map(func(sum float64) float64 { return sum + v.Estimate }).CensoredIf(v.Censored)
 		total.Lo += v.Lo
 		total.Hi += v.Hi
 	}

@@ -33,6 +33,9 @@ func sizesOf(r *scorecard.Row) (all []ScoreSize) {
 		size.Capacity.Value = size.Capacity.CensoredIf(closed.scored(metric.ModeledUtilization).Estimate < saturated)
 		if slices.ContainsFunc(fixed.Trials, fellBehind) { // its nodes did less work than those of the other systems
 			size.Busiest = Absent(metric.Overloaded)
+			if size.Capacity.Estimate > fixed.Facts().Rate { // only clients that wait for it get that much
+				size.Capacity = size.Busiest
+			}
 		}
 		all = append(all, size)
 	}

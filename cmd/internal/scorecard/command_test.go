@@ -99,18 +99,18 @@ func TestScorecardSteps(t *testing.T) {
 		omitted string
 	}{
 		{"default", Command{}, map[string]string{
-			"paxos":         "faults more-faults " + underLoad + fixed + "region-reads hot-key all-nodes " + speed,
-			"paxos-classic": "faults " + underLoad + fixed + "region-reads hot-key all-nodes " + speed,
+			"paxos":         "faults more-faults " + underLoad + fixed + "region-reads conflicts hot-key all-nodes " + speed,
+			"paxos-classic": "faults " + underLoad + fixed + "region-reads conflicts hot-key all-nodes " + speed,
 			"2pc-raft":      "faults " + fixed + "region-reads hot-key few-accounts " + speed,
 			"2pc-raft-par":  "faults " + fixed + "region-reads hot-key few-accounts " + speed,
 		}, "paxos-classic/more-faults"},
-		{"quick", Command{Quick: true}, map[string]string{"paxos": "faults more-faults " + underLoad + fixed + "hot-key", "2pc-raft": quick}, ""},
+		{"quick", Command{Quick: true}, map[string]string{"paxos": "faults more-faults " + underLoad + fixed + "conflicts hot-key", "2pc-raft": quick}, ""},
 		{"quick in real time", Command{Quick: true, Set: []string{"time=real"}}, map[string]string{"paxos": "faults more-faults", "2pc": "faults"}, ""},
 		{"own faults", Command{Quick: true, Systems: []string{"raft"}, Set: []string{"faults=[{at: 2s, for: 10s, fault: isolate(n3)}]"}},
-			map[string]string{"raft": "faults more-faults " + fixed + "hot-key"}, ""},
+			map[string]string{"raft": "faults more-faults " + fixed + "conflicts hot-key"}, ""},
 		{"five nodes", Command{Quick: true, Set: []string{"nodes=5"}}, map[string]string{"2pc": quick, "2pc-raft": ""}, "Skipping 2pc-raft"},
 		{"links for three nodes", Command{Quick: true, Systems: []string{"raft"}, Set: []string{"links=[[0s, 2ms, 4ms], [2ms, 0s, 2ms], [4ms, 2ms, 0s]]"}},
-			map[string]string{"raft": "faults " + underLoad + fixed + "hot-key"}, "raft/more-faults"},
+			map[string]string{"raft": "faults " + underLoad + fixed + "conflicts hot-key"}, "raft/more-faults"},
 		{"a server", Command{Systems: []string{"etcd"}}, map[string]string{"etcd": "faults more-faults low-rate reads regions region-reads saturate"}, ""},
 		{"a server, quick", Command{Quick: true, Systems: []string{"etcd"}}, map[string]string{"etcd": "faults more-faults"}, ""},
 	} {

@@ -17,6 +17,7 @@ const (
 	everyNode     = "load.policy=round-robin"
 	onlyReads     = "workload.reads=1"
 	hotKey        = "workload={name: ycsb-a, reads: 0, keys: 1, distribution: uniform}"
+	someConflicts = "workload={name: ycsb-a, reads: 0, keys: 1000, distribution: uniform, conflicts: 10%}"
 	hotCounter    = "workload={name: counter, reads: 0, keys: 1}" // each increment is a transaction
 	fewAccounts   = "workload={name: bank, reads: 0, accounts: 10, initial: 1000000}"
 	modeledCPU    = "cpu.model=go-tcp"
@@ -56,6 +57,8 @@ func (p *scorePlanner) faultlessSteps() []faultlessStep {
 		{name: scorecard.ReadStep, applies: affordable, defaults: settled, defining: []string{onlyReads}},
 		{name: scorecard.RegionStep, applies: affordable, defining: inRegions()},
 		{name: scorecard.RegionReadStep, applies: full, defining: inRegions(onlyReads)},
+		// The p99 needs more requests than a median.
+		{name: scorecard.ConflictStep, applies: simulated && !p.Commit, defining: inRegions(someConflicts, "duration=30s")},
 		{name: scorecard.HotKeyStep, applies: simulated, defining: contended},
 		{name: scorecard.FewAccountsStep, applies: simulated && p.Commit, defining: inRegions(fewAccounts, contendedRate)},
 		{name: scorecard.ProposerStep, applies: full && p.InProcess && !p.Commit,
