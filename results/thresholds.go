@@ -23,7 +23,7 @@ type Threshold struct {
 // They are in the manifest, so that no run has trials without them, however it ends.
 type ThresholdFlags struct {
 	Thresholds        []string `json:"thresholds,omitempty"`
-	FailOn            []string `json:"fail_on,omitempty"`
+	FailOn            []string `json:"fail_on,omitempty"`  // conditions on medians in older results, which are read as thresholds
 	Baseline          string   `json:"baseline,omitempty"` // the absolute path of the run that they compare with
 	AcceptPartialView bool     `json:"accept_partial_view,omitempty"`
 }

@@ -23,9 +23,9 @@ type Set struct {
 type Group struct {
 	Key
 	Trusted  bool             `json:"trusted"`
-	Verdict  analysis.Verdict `json:"verdict"` // the worst verdict of the included trials
-	Valid    bool             `json:"valid"`   // no failed validity check affects an included downtime
-	Trials   int              `json:"trials"`
+	Verdict  analysis.Verdict `json:"verdict"`  // the worst verdict of the included trials
+	Valid    bool             `json:"valid"`    // no failed validity check affects an included downtime
+	Trials   int              `json:"trials"`   // the clusters that the injections ran on: one for each trial, or for each of its parts
 	Episodes int              `json:"episodes"` // number of episodes included in the metrics
 	LeftOut  int              `json:"left_out"` // number of episodes excluded from the metrics
 	Unready  int              `json:"unready"`  // included episodes in which an earlier fault still had an effect

@@ -124,7 +124,7 @@ func trialColumns() []column {
 func metricColumns() (all []column) {
 	for _, m := range metric.All() {
 		name := string(m.ID)
-		all = append(all, numberColumn(name, m.Definition, func(r *trialRow) float64 { return r.values[m.ID].Estimate }))
+		all = append(all, column{Name: name, Doc: m.Definition, Kind: MetricColumn, number: func(r *trialRow) float64 { return r.values[m.ID].Estimate }})
 		if !slices.Contains(flaws.OutageGroups(), m.Group) && !m.HasBoundColumn {
 			continue
 		}
@@ -133,7 +133,7 @@ func metricColumns() (all []column) {
 			side, bound = "lower", func(r *trialRow) float64 { return r.values[m.ID].Lower }
 		}
 		unit := strings.TrimPrefix(name, m.ID.Short())
-		all = append(all, numberColumn(m.ID.Short()+"_"+side+unit, side+" bound of "+name, bound))
+		all = append(all, column{Name: m.ID.Short() + "_" + side + unit, Doc: side + " bound of " + name, Kind: BoundColumn, number: bound})
 	}
 	return all
 }
@@ -172,7 +172,20 @@ func detailColumns() []column {
 }
 
 // A Column documents one column of summary.csv.
-type Column struct{ Name, Doc string }
+type Column struct {
+	Name, Doc string
+	Kind      ColumnKind
+}
+
+// A ColumnKind says how a column relates to the metrics.
+type ColumnKind int
+
+// The kinds of columns.
+const (
+	OtherColumn  ColumnKind = iota
+	MetricColumn            // the estimate of a metric
+	BoundColumn             // the worst value of a metric that may be true
+)
 
 // SummaryColumns documents summary.csv.
 func SummaryColumns() (all []Column) {

@@ -9,7 +9,7 @@ import (
 
 // RegionLatency is the latency of the clients in one region. A client is beside the node that it sends a request to.
 type RegionLatency struct {
-	Region   string    `json:"region"`
+	Region   string    `json:"region"`   // of the nodes that the requests were sent to
 	Steady   Quantiles `json:"steady"`   // response time in the steady state before the first fault
 	Response Quantiles `json:"response"` // response time over the whole trial
 }

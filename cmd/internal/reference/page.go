@@ -5,6 +5,7 @@ package reference
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"nines/cmd/internal/list/listing"
@@ -73,7 +74,26 @@ func (p *page) table(head []string, rows [][]string) {
 	p.block(strings.Join(lines, "\n"))
 }
 
-// item writes a section about one item.
+// omitRepeated returns the elements that no earlier section describes, and records that the section with this heading
+// does. For the others it returns references, such as "as for etcd: `binary`, `reads`".
+func omitRepeated[T comparable](described map[T]string, heading string, all []T, name func(T) string) (own []T, references []string) {
+	var sections []string
+	for _, x := range all {
+		section := described[x]
+		if section == "" {
+			described[x], own = heading, append(own, x)
+		} else if i := slices.Index(sections, section); i >= 0 {
+			references[i] += ", " + code(name(x))
+		} else {
+			sections = append(sections, section)
+			references = append(references, "as for "+link(section, section)+": "+code(name(x)))
+		}
+	}
+	return own, references
+}
+
+// item writes a section about one item, without its settings. What it supports, or is supported by, is in the
+// tables of support.go.
 func (p *page) item(item *listing.Item) {
 	p.heading(3, item.Name)
 	p.paragraph(item.Description + ".")
@@ -86,24 +106,15 @@ func (p *page) item(item *listing.Item) {
 		bullets = append(bullets, fmt.Sprintf("  - `%s`: %s (%s)", x.Name, x.Meaning, x.Range))
 	}
 	for _, f := range item.Facts {
-		bullet(f.Label, f.Value)
+		if !slices.Contains([]string{"Hosts", "Systems", "Faults", "Workloads"}, f.Label) {
+			bullet(f.Label, f.Value)
+		}
 	}
-	if item.Example != "" {
+	if item.Example != "" && !slices.Contains(item.Forms, item.Example) {
 		bullet("Example", code(item.Example))
 	}
-	p.block(strings.Join(bullets, "\n"))
-	var rows [][]string
-	for _, s := range item.Settings {
-		rows = append(rows, []string{code(s.Name), code(s.Default), s.Description + "."})
-	}
-	p.table([]string{"Setting", "Default", "Description"}, rows)
-}
-
-// sections writes a group with a section per item.
-func (p *page) sections(g *listing.Group) {
-	p.heading(2, g.Title)
-	for i := range g.Items {
-		p.item(&g.Items[i])
+	if bullets != nil {
+		p.block(strings.Join(bullets, "\n"))
 	}
 }
 

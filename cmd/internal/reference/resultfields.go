@@ -10,10 +10,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-
-	"nines/analysis/report"
-	"nines/internal/humanize"
-	"nines/results"
 )
 
 //go:embed resultfields.txt
@@ -27,6 +23,7 @@ type fieldWriter struct {
 	texts   map[string]string // by "section field"
 	used    map[string]bool   // the keys of texts that were looked up
 	written map[reflect.Type]bool
+	cache   bool // the file has only the fields that are described
 	errs    []error
 }
 
@@ -36,8 +33,8 @@ func newFieldWriter(p *page) *fieldWriter {
 	for line := range strings.Lines(descriptions) {
 		line = strings.TrimSpace(line)
 		if rest, ok := strings.CutPrefix(line, "["); ok {
-			section, rest, _ = strings.Cut(rest, "] ")
-			w.headers[section] = rest
+			section, rest, _ = strings.Cut(rest, "]")
+			w.headers[section] = strings.TrimSpace(rest)
 		} else if name, text, ok := strings.Cut(line, ": "); ok && line[0] != '#' {
 			w.texts[section+" "+name] = text
 		}
@@ -73,16 +70,6 @@ func (w *fieldWriter) section(level int, section string) {
 	if _, intro, ok := strings.Cut(w.headers[section], ". "); ok {
 		w.page.paragraph(intro)
 	}
-}
-
-func (w *fieldWriter) summaryCSV() {
-	w.page.heading(2, results.SummaryFile)
-	w.page.paragraph("One row per trial. A trial that ran in [several parts](../measurement.md#repeated-faults) has a row for each. An empty cell means that the trial has no such value.")
-	var rows [][]string
-	for _, c := range report.SummaryColumns() {
-		rows = append(rows, []string{code(c.Name), humanize.Sentence(c.Doc)})
-	}
-	w.page.table([]string{"Column", "Description"}, rows)
 }
 
 func (w *fieldWriter) csv(file string, columns []string) {
@@ -123,15 +110,42 @@ func (w *fieldWriter) object(root reflect.Type) {
 		}
 		w.written[t] = true
 		w.section(level, t.String())
-		var rows [][]string
-		for _, f := range jsonFields(t) {
-			rows = append(rows, []string{code(f.name), w.typeName(f.typ, &queue), w.describe(f.owner.String(), f.name)})
-		}
-		w.page.table([]string{"Field", "Type", "Description"}, rows)
+		w.page.table([]string{"Field", "Type", "Description"}, w.rows(t, "", &queue))
 	}
 }
 
-// typeName returns the JSON type of t, and adds the objects that it links to to the queue.
+// rows returns a row for each documented field of t, and for the fields of the nested objects that have no heading.
+func (w *fieldWriter) rows(t reflect.Type, prefix string, queue *[]reflect.Type) (rows [][]string) {
+	for _, f := range jsonFields(t) {
+		if w.cache && w.texts[f.owner.String()+" "+f.name] == "" {
+			continue
+		}
+		text := w.describe(f.owner.String(), f.name)
+		if text == "-" {
+			continue
+		}
+		var objects []reflect.Type
+		typ := w.typeName(f.typ, &objects)
+		rows = append(rows, []string{code(prefix + f.name), typ, text})
+		if len(objects) > 0 && w.title(objects[0].String()) == "" {
+			w.written[objects[0]] = true
+			rows = append(rows, w.rows(objects[0], prefix+f.name+elements(f.typ)+".", queue)...)
+		} else {
+			*queue = append(*queue, objects...)
+		}
+	}
+	return rows
+}
+
+// elements returns what a path of jq needs to reach the objects in a field of type t.
+func elements(t reflect.Type) string {
+	if k := t.Kind(); k == reflect.Slice || k == reflect.Map {
+		return "[]"
+	}
+	return ""
+}
+
+// typeName returns the JSON type of t, and adds the objects that it contains to the queue.
 func (w *fieldWriter) typeName(t reflect.Type, queue *[]reflect.Type) string {
 	switch k := t.Kind(); {
 	case k == reflect.Pointer:
@@ -146,7 +160,10 @@ func (w *fieldWriter) typeName(t reflect.Type, queue *[]reflect.Type) string {
 		return "map to " + w.typeName(t.Elem(), queue)
 	case k == reflect.Struct:
 		*queue = append(*queue, t)
-		return link(w.title(t.String()), w.title(t.String()))
+		if title := w.title(t.String()); title != "" {
+			return link(title, title)
+		}
+		return "object"
 	case k == reflect.Bool:
 		return "boolean"
 	case k == reflect.Float64:

@@ -23,11 +23,18 @@ type resultFile struct {
 
 func jsonOf[T any](w *fieldWriter) { w.object(reflect.TypeFor[T]()) }
 
+// cacheOf documents a derived file. Only the fields that scripts need have descriptions.
+func cacheOf[T any](w *fieldWriter) {
+	w.cache = true
+	jsonOf[T](w)
+	w.cache = false
+}
+
 func runFiles() []resultFile {
 	return []resultFile{
 		{results.ManifestFile, "The effective scenario, the command line, versions and the machine.", jsonOf[results.Manifest]},
-		{results.SummaryFile, "One row per trial, or per part of a trial.", (*fieldWriter).summaryCSV},
-		{results.EpisodesFile, "Downtime and other metrics per fault injection, as distributions.", jsonOf[episodes.Set]},
+		{results.SummaryFile, "One row per trial, or per part of a trial.", func(w *fieldWriter) { w.page.summaryCSV() }},
+		{results.EpisodesFile, "Downtime and other metrics per fault injection, as distributions.", cacheOf[episodes.Set]},
 		{results.ThresholdsFile, "The outcome of each threshold, if the run had any. `nines report` keeps it.", jsonOf[results.Thresholds]},
 		{results.ReportFile, "The report, as a self-contained web page.", nil},
 		{results.TablesFile, "The report's tables in Markdown, with the details folded. For a run of several systems and faults, only the main ones.", nil},
@@ -46,7 +53,7 @@ func trialFiles() []resultFile {
 		{results.PositionsFile, "The log position of each node, every 100 ms, if the system has [positions](../measurement.md#time-without-redundancy).", jsonOf[results.Positions]},
 		{results.FactsFile, "The trial's configuration and counters.", jsonOf[results.Facts]},
 		{results.FilesFile, "The size and the checksum of each file above, which together are the trial's records.", jsonOf[results.Files]},
-		{results.TrialSummaryFile, "All metrics, validity checks and consistency checks. It is a cache: every command computes it again if another build of nines wrote it.", jsonOf[analysis.Summary]},
+		{results.TrialSummaryFile, "All metrics, validity checks and consistency checks. It is a cache: every command computes it again if another build of nines wrote it.", cacheOf[analysis.Summary]},
 		{results.LatencyFile, "Response times as an HdrHistogram log, per second and kind of operation.", nil},
 		{results.StampFile, "A digest that shows whether those two files are current.", nil},
 		{results.NodesDir + "/", "The log of each node.", nil},

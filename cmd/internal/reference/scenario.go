@@ -75,7 +75,6 @@ func (p *page) fields(all []scenario.Field) {
 	for _, f := range top {
 		if children[f.Path] != nil {
 			p.heading(3, f.Path)
-			p.paragraph(f.Description)
 			p.table(head, children[f.Path])
 		}
 	}

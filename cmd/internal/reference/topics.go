@@ -1,6 +1,10 @@
 package reference
 
-import "nines/cmd/internal/list/listing"
+import (
+	"strings"
+
+	"nines/cmd/internal/list/listing"
+)
 
 // FaultsPage returns faults.md, which nines list faults --markdown also prints.
 func FaultsPage() string {
@@ -13,7 +17,7 @@ func FaultsPage() string {
 		"It affects the links between clients and nodes only if it names the target `clients`. " +
 		"Healing restarts the nodes that a fault stopped. The effects of overlapping faults add up.")
 	p.paragraph("A duration can be a multiple of the election timeout (`timing.election`), such as `20T`. After a number, `T` is always that unit " +
-		"and never a target. See also the [fields of a step](scenario.md#faults) and [which system supports which fault](systems.md#supported-faults).")
+		"and never a target. See also the [fields of a step](scenario.md#faults) and [which system supports which fault](#supported-faults).")
 	intro := map[string]string{
 		listing.PointsTitle: "These are the values of `P` in `at(P, F)`.",
 		listing.TargetsTitle: "A target is resolved when the fault is injected. If several nodes qualify, the seed decides. Within one fault, " +
@@ -21,14 +25,17 @@ func FaultsPage() string {
 		listing.CompositionTitle: "`F` and `G` stand for faults. `+` binds more tightly than a comma.",
 	}
 	for _, g := range listing.Faults().Groups {
-		if intro[g.Title] == "" {
-			p.sections(&g)
+		p.heading(2, g.Title)
+		if intro[g.Title] != "" {
+			p.paragraph(intro[g.Title])
+			p.items(g.Items)
 			continue
 		}
-		p.heading(2, g.Title)
-		p.paragraph(intro[g.Title])
-		p.items(g.Items)
+		for i := range g.Items {
+			p.item(&g.Items[i])
+		}
 	}
+	p.supportedFaults()
 	return p.String()
 }
 
@@ -39,17 +46,21 @@ func workloadsPage() string {
 	p.code("yaml", "workload: {name: ycsb-b, keys: 10000}\nload: {arrivals: poisson, rate: 500, policy: two-choices + retry}")
 	workloads := listing.Workloads()
 	p.paragraph(workloads.Note + " Operations on counters, lists and queues, and scans, are transactions of one step.")
+	p.paragraph("Each workload has its own defaults for the [fields of `workload`](scenario.md#workload).")
 	for _, g := range workloads.Groups {
-		p.sections(&g)
+		p.heading(2, g.Title)
+		for _, w := range g.Items {
+			var defaults []string
+			for _, s := range w.Settings {
+				defaults = append(defaults, code(s.Name+": "+s.Default))
+			}
+			w.Example, w.Facts = "", append(w.Facts, listing.Fact{Label: "Defaults", Value: strings.Join(defaults, ", ")})
+			p.item(&w)
+		}
 	}
+	p.supportedWorkloads()
 	p.tables(listing.Arrivals())
 	p.tables(listing.Policies())
-	return p.String()
-}
-
-func metricsPage() string {
-	p := newPage("Metrics")
-	p.tables(listing.Metrics())
 	return p.String()
 }
 

@@ -1,8 +1,6 @@
 package listing
 
 import (
-	"slices"
-
 	"nines/analysis/compare"
 	"nines/analysis/report"
 	"nines/analysis/threshold"
@@ -12,16 +10,22 @@ import (
 const useOfMetrics = "Use a metric in a threshold, as in `--threshold 'write_downtime < 5s'`, or in the `--metric` flag of `nines compare`. " +
 	"The unit suffix is optional."
 
+const (
+	// ColumnsTitle is the title of the group of [Metrics] whose items are not metrics.
+	ColumnsTitle = "Other columns of summary.csv"
+	// LessIsBetter ends the description of such a metric.
+	LessIsBetter = ". Less is better"
+)
+
 // Metrics returns every metric, and the other columns of summary.csv.
 func Metrics() Topic {
 	const both, trial, injection = "Per trial and per fault injection", "Per trial", "Per fault injection"
 	t := Topic{Name: "metrics", Groups: []Group{{Title: both}, {Title: trial}, {Title: injection}}, Note: useOfMetrics, Whole: true}
-	metrics := threshold.Metrics()
-	for _, m := range metrics {
+	for _, m := range threshold.Metrics() {
 		item := Item{Name: m.ID, Description: m.Definition}
 		switch compared, _ := compare.FindMetric(m.ID); compared.Wish {
 		case results.Less:
-			item.Description += ". Less is better"
+			item.Description += LessIsBetter
 		case results.More:
 			item.Description += ". More is better"
 		}
@@ -38,8 +42,8 @@ func Metrics() Topic {
 	t.add("Text values", Item{Name: "outcome", Description: "how an injection ended: unharmed, degraded, recovered, out on healing, on and off, " +
 		"out until healed, out after healing too, or livelock"})
 	for _, c := range report.SummaryColumns() {
-		if c.Name != "verdict" && !slices.ContainsFunc(metrics, func(m threshold.Metric) bool { return m.ID == c.Name }) {
-			t.add("Other columns of summary.csv", Item{Name: c.Name, Description: c.Doc})
+		if c.Name != "verdict" && c.Kind != report.MetricColumn {
+			t.add(ColumnsTitle, Item{Name: c.Name, Description: c.Doc})
 		}
 	}
 	return t

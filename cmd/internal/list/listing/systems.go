@@ -10,8 +10,11 @@ import (
 	"nines/workloads"
 )
 
-// ControlsTitle is the title of the group of deliberately broken systems.
-const ControlsTitle = "Negative controls"
+// Titles of groups of [Systems].
+const (
+	ServersTitle  = "Real servers"
+	ControlsTitle = "Negative controls"
+)
 
 // Systems returns the topic for nines list systems.
 func Systems(outside ...registry.System) Topic {
@@ -28,7 +31,7 @@ func Systems(outside ...registry.System) Topic {
 		t.add("In-process systems", system(&s, hosts))
 	}
 	for _, s := range registry.Servers() {
-		t.add("Real servers", system(&s, hosts))
+		t.add(ServersTitle, system(&s, hosts))
 	}
 	for _, s := range append(registry.ClientsOnly(), registry.URL()) {
 		t.add("Only as existing clusters and services", system(&s, hosts))

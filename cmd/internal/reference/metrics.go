@@ -1,0 +1,54 @@
+package reference
+
+import (
+	"regexp"
+	"strings"
+
+	"nines/analysis/report"
+	"nines/cmd/internal/list/listing"
+	"nines/internal/humanize"
+	"nines/results"
+)
+
+// percentile matches the words in which the definitions of the percentiles of one quantity differ.
+var percentile = regexp.MustCompile(`^(median|[\d.]+th percentile( of the)?|highest|longest) (latency|time|delay) `)
+
+func metricsPage() string {
+	p := newPage("Metrics")
+	topic := listing.Metrics()
+	p.paragraph(topic.Note + " Less is better, unless a description says otherwise or the metric only counts the scheduled requests. " +
+		"In a name, `p50` is the median, `p99` the 99th percentile, `p999` the 99.9th, and `max` the maximum.")
+	for _, g := range topic.Groups {
+		if g.Title == listing.ColumnsTitle {
+			continue
+		}
+		var rows [][]string
+		for _, m := range g.Items {
+			description := percentile.ReplaceAllString(strings.TrimSuffix(m.Description, listing.LessIsBetter), "$3 ")
+			rows = mergeRow(rows, []string{code(m.Name), humanize.Sentence(description)})
+		}
+		p.heading(2, g.Title)
+		p.table([]string{"Name", "Description"}, rows)
+	}
+	return p.String()
+}
+
+// summaryCSV documents the columns that metrics.md does not.
+func (p *page) summaryCSV() {
+	p.heading(2, results.SummaryFile)
+	p.paragraph("One row per trial. A trial that ran in [several parts](../measurement.md#repeated-faults) has a row for each. " +
+		"There is a column for each [metric](metrics.md), besides those below. An empty cell means that the trial has no such value.")
+	var rows [][]string
+	var bounds []string
+	for _, c := range report.SummaryColumns() {
+		switch c.Kind {
+		case report.BoundColumn:
+			bounds = append(bounds, code(c.Name))
+		case report.OtherColumn:
+			rows = append(rows, []string{code(c.Name), humanize.Sentence(c.Doc)})
+		}
+	}
+	p.table([]string{"Column", "Description"}, rows)
+	p.paragraph("These columns have the worst value that may be true, for the metric of the same name without `_upper` or `_lower`: " +
+		strings.Join(bounds, ", ") + ".")
+}
