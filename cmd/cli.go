@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -116,12 +117,12 @@ func execute(ctx context.Context, args []string, t console.Terminal, outside ...
 	if err := checkCommand(parser, args); err != nil {
 		return exit.Report(err, errs)
 	}
-	k, err := parser.Parse(args)
+	k, err := cmdline.Parse(parser, args)
 	switch {
 	case code >= 0: // help was printed
 		return code
 	case err != nil:
-		return exit.Report(cmdline.UsageError(err), errs)
+		return exit.Report(err, errs)
 	}
 	cmdline.WarnOfZeros(errs, k)
 	cmdline.WarnOfRepetitions(errs, k)
@@ -167,5 +168,5 @@ func checkCommand(parser *kong.Kong, args []string) error {
 			names = append(names, c.Name)
 		}
 	}
-	return exit.BadInput(suggest.Unknown("command", args[0], names))
+	return cmp.Or(cmdline.CheckPositional(args[0]), exit.BadInput(suggest.Unknown("command", args[0], names)))
 }

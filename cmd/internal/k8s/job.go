@@ -115,12 +115,12 @@ func parseCommand(t console.Terminal, job *job) (*jobCommands, error) {
 	if err != nil {
 		return nil, err
 	}
-	k, err := parser.Parse(cmdline.NormalizeArgs(job.Args))
+	k, err := cmdline.Parse(parser, cmdline.NormalizeArgs(job.Args))
 	switch {
 	case help:
 		return nil, nil
 	case err != nil:
-		return nil, cmdline.UsageError(err)
+		return nil, err
 	}
 	for _, typed := range k.Path {
 		if typed.Flag == nil {
