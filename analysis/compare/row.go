@@ -146,7 +146,8 @@ func (r *Row) conclude(p float64) {
 }
 
 // direction returns what a change would say if it is significant. The confidence interval allows for censored
-// values and for trials that were left out, so it can include 0 although the other trials differ.
+// values and for trials that were left out, so it can include 0 although the other trials differ. With against,
+// as when a trial did not recover or failed its consistency check, the second side is never called better.
 func (m *Metric) direction(c Change, against bool) Says {
 	switch better := (c.Value > 0) == (m.Wish == results.More); {
 	case c.Lo < 0 && c.Hi > 0 || math.IsNaN(float64(c.Value)):

@@ -48,7 +48,7 @@
 //
 // If the records contradict the quorum, faults outside a class with node_down count as they were recorded, because a
 // system may shrink its membership. If the quorum is unknown, only a fault that stopped a whole cluster or shard is
-// known to have left none.
+// known to have left none. A node in no shard, such as a router, has its own classes, measured by faults such as crash(n7).
 //
 // A class with fewer than three injections adds its best and worst case to the interval. If an outage lasted until its
 // fault was healed, and neither the quorum nor a longer fault shows how it ends, the interval runs up to the whole

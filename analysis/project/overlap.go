@@ -26,7 +26,8 @@ import (
 // is exact if repairs are exponential and no further node fails meanwhile.
 //
 // Correlated failures (a rack, a bad release) make this a lower bound. Ford et al. (OSDI 2010) found
-// that a large part of node failures comes in bursts.
+// that a large part of node failures comes in bursts. It counts only single nodes of one shard, and so
+// omits routers and the majority of primaries that a Redis Cluster needs.
 type Overlap struct {
 	Share  float64 // fraction of time without a quorum
 	Losses float64 // quorum losses per year

@@ -55,7 +55,8 @@ func (g side) bySeed() map[uint64][]bounded.Value {
 	return all
 }
 
-// interval returns the confidence interval of the median change. Fewer pairs than that needs must all agree.
+// interval returns the confidence interval of the median change. Fewer pairs than that needs must all agree,
+// which gives a confidence of only 88% with four pairs, and 94% with five.
 func (all changes) interval() stats.Interval {
 	i := bounded.QuantileInterval(all, 0.5, view.Level)
 	if !i.Exists() && len(all) > 0 {

@@ -13,7 +13,8 @@
 // for longer than the tolerance. The observation ends with the load, with the next fault of that replica, or with the
 // healing of a fault that held it back.
 //
-// An unknown position is no evidence: it continues a lapse, and otherwise only widens the bounds of the times.
+// An unknown position is no evidence: it continues a lapse, and otherwise only widens the bounds of the times. Only the
+// process with the data matters, so a standby that keeps streaming is in sync without its Patroni or its Sentinel.
 package redundancy
 
 import (

@@ -13,6 +13,7 @@
 // The model differs from ext4 in these ways:
 //
 //   - Directory changes are never reordered.
+//   - During a slow or stalled fsync, every write to its file waits. A real disk may block writes sooner or later.
 //   - A file that is rewritten with O_TRUNC keeps its old contents after a power loss, where ext4 may leave it empty.
 //   - A torn append leaves no zeros or garbage, and permissions and timestamps always survive.
 //   - statfs reports the real disk. During disk-full, deleting frees nothing, and directories, empty files and holes
