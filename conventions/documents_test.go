@@ -81,6 +81,13 @@ func TestIndexListsEveryPage(t *testing.T) {
 	}
 }
 
+func TestReadmeShowsTheComposeExample(t *testing.T) {
+	const example = "docs/example/compose/failover.yaml"
+	if !strings.Contains(read(t, "README.md"), "```yaml\n"+read(t, example)+"```") {
+		t.Errorf("README.md does not show %s as it is", example)
+	}
+}
+
 // linkedFiles returns the files to which a document links, relative to the module.
 func linkedFiles(t *testing.T, name string) (files []string) {
 	t.Helper()

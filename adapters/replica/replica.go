@@ -185,7 +185,7 @@ type Completer interface {
 	Complete(attempt uint64, r bench.Reply, err error)
 }
 
-// A Replica is one running node of a protocol.
+// A Replica is one running node of a protocol. Its calls do not block, so that they can be retried while they are in flight.
 type Replica interface {
 	// Submit starts a call. Its transaction, if any, is valid (see [kv.ValidateTxn]). If Submit returns
 	// an error, the call had no effect and is not completed; a node that is not the leader returns a

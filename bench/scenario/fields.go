@@ -197,7 +197,7 @@ func regressionFields(r *Regression) []field {
 		byDefault: is(&r.SafetyOnly, false),
 	}, {
 		name: "linger",
-		about: "Lets a trial [end early](../guides/find-faults.md#when-a-trial-ends), this long after it has shown " +
+		about: "Lets a trial end early, this long after it has shown " +
 			"progress. A trial does not end early with episodes or load agents. If the seed fixes the history, " +
 			"only a flood of messages ends it. With this field, the cost of the workload is not measured " +
 			"separately.",

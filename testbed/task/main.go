@@ -3,7 +3,8 @@
 //	task [FLAGS] TARGET [ARGUMENTS]
 //
 // It runs in the root of the repository, with the environment that the Makefile sets. The targets that lint or
-// test are declared in suites.go. Their arguments are flags for go test.
+// test are declared in suites.go. Their arguments are flags for go test. It has its own reporter, because gotestsum
+// summarizes only one command, and the go command reports no CPU times.
 package main
 
 import (

@@ -27,7 +27,7 @@ var (
 // it.
 //
 // The library's own transport relies on TCP to retransmit lost packets. Here, reminders do that; see
-// remind.
+// remind. [replica.Node.Request] cannot, because the pipeline needs ordered requests that do not block.
 //
 // The transport also tracks accepted appends for linearizable reads; see confirmed.
 type transport struct {

@@ -26,7 +26,7 @@ type Machine interface {
 	// Recover restores the machine from its node's stable storage. It is called once, before any other
 	// method. An error means that the data is corrupt.
 	Recover(s Stable) error
-	// Step handles the input since the last Step, and appends the resulting actions to out. The first
+	// Step handles all input since the last Step, so that it can batch, and appends the resulting actions to out. The first
 	// Step may have no input. The machine must not keep references to out or to the slices of in, but it
 	// may keep their elements.
 	Step(in Input, out *Output)
