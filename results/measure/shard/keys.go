@@ -21,6 +21,7 @@ func ProbeKey(node int) uint64 { return probeBit | uint64(node) }
 func OfProbe(key uint64) int { return int(key >> shardShift & 0xffff) }
 
 // ProbeKeys chooses the keys of one node's probes, one for each shard. It is not safe for concurrent use.
+// A key that has moved is replaced, because a key that was renamed to stay on its shard would have two values.
 type ProbeKeys struct {
 	current func() *Map
 	keys    []uint64 // in the order in which the node visits the shards
