@@ -1,7 +1,12 @@
 package service
 
 import (
+	"bytes"
+	"compress/gzip"
+	"errors"
 	"io"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -30,5 +35,36 @@ func TestSearch(t *testing.T) {
 		if verdict, err := search(c.body, text); verdict != c.verdict || err != c.err {
 			t.Errorf("%s: got %v and %v, want %v and %v", name, verdict, err, c.verdict, c.err)
 		}
+	}
+}
+
+func TestCompressedBody(t *testing.T) {
+	var zipped bytes.Buffer
+	w := gzip.NewWriter(&zipped)
+	_, _ = io.WriteString(w, "all good")
+	_ = w.Close()
+	for name, c := range map[string]struct {
+		probe          HTTP
+		accepted, body string
+		fails          bool
+	}{
+		"compressed":      {probe: HTTP{Body: "good"}, accepted: "gzip", body: zipped.String()},
+		"empty":           {accepted: "gzip"},
+		"damaged":         {accepted: "gzip", body: "no gzip header", fails: true},
+		"a range":         {probe: HTTP{Header: http.Header{"Range": {"bytes=5-"}}}, body: zipped.String()[5:]},
+		"the user's wish": {probe: HTTP{Header: http.Header{"Accept-Encoding": {"br"}}}, accepted: "br"},
+	} {
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
+			if got := q.Header.Get("Accept-Encoding"); got != c.accepted {
+				t.Errorf("%s: the probe accepts %q, want %q", name, got, c.accepted)
+			}
+			w.Header().Set("Content-Encoding", "GZIP")
+			_, _ = io.WriteString(w, c.body)
+		}))
+		c.probe.URL = s.URL
+		if err := errors.Join(c.probe.Open(), c.probe.Probe(t.Context()), c.probe.Close()); (err != nil) != c.fails {
+			t.Errorf("%s: got %v, want an error: %t", name, err, c.fails)
+		}
+		s.Close()
 	}
 }

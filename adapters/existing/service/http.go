@@ -2,10 +2,12 @@ package service
 
 import (
 	"cmp"
+	"compress/gzip"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/url"
@@ -77,13 +79,25 @@ func (h *HTTP) probe(ctx context.Context, client *httppool.Pool) error {
 	)
 	err = client.Stream(q, func(response *http.Response) (err error) {
 		r = response
-		verdict, err = search(r.Body, h.Body)
+		verdict, err = h.searchBody(r)
 		return err
 	})
 	if err != nil {
 		return cause(err)
 	}
 	return cmp.Or(h.checkStatus(r), verdict)
+}
+
+// searchBody calls [search] with the body of a response, unpacked if the probe has asked for compression.
+func (h *HTTP) searchBody(r *http.Response) (verdict, err error) {
+	if strings.EqualFold(r.Header.Get("Content-Encoding"), "gzip") && h.asksForGzip() {
+		if plain, err := gzip.NewReader(r.Body); err == nil {
+			return search(plain, h.Body)
+		} else if err != io.EOF { // an empty body has no gzip header
+			return nil, err
+		}
+	}
+	return search(r.Body, h.Body)
 }
 
 // checkStatus accepts a redirect only as the required status. It may come from a proxy in front of a service that is

@@ -20,10 +20,18 @@ func (h *HTTP) newRequest() (*http.Request, error) {
 		q.Header.Set("Authorization", h.Authorization)
 	}
 	maps.Copy(q.Header, h.Header)
+	if h.asksForGzip() {
+		q.Header.Set("Accept-Encoding", "gzip")
+	}
 	if host := h.Header.Get("Host"); host != "" { // net/http ignores this header
 		q.Host = host
 	}
 	return q, nil
+}
+
+// asksForGzip reports whether the probe asks for a compressed response, as [http.Transport] would.
+func (h *HTTP) asksForGzip() bool {
+	return h.Method != http.MethodHead && h.Header.Get("Accept-Encoding") == "" && h.Header.Get("Range") == ""
 }
 
 // request returns the request for one probe. All share their URL and header, which a client only reads.

@@ -27,7 +27,7 @@ func BenchmarkRequest(b *testing.B) {
 func closedLoop(b *testing.B, sessions int, body string) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, body) }))
 	defer s.Close()
-	p := New(Config{NoCompression: true})
+	p := New(Config{})
 	defer p.Close()
 	q, _ := http.NewRequestWithContext(b.Context(), http.MethodGet, s.URL, nil)
 	var sent atomic.Int64

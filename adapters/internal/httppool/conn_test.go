@@ -2,7 +2,6 @@ package httppool
 
 import (
 	"bytes"
-	"compress/gzip"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -11,18 +10,11 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
 )
-
-func zipped(text string) string {
-	var b bytes.Buffer
-	w := gzip.NewWriter(&b)
-	_, _ = io.WriteString(w, text)
-	_ = w.Close()
-	return b.String()
-}
 
 // A connection is used again only after a response that was read to its end, and that nothing follows.
 func TestResponses(t *testing.T) {
@@ -35,8 +27,6 @@ func TestResponses(t *testing.T) {
 		"length":           {response: ok + sized("hello"), body: "hello", reused: true},
 		"at the limit":     {response: ok + sized("0123456789"), body: "0123456789", reused: true},
 		"chunks":           {response: ok + "Transfer-Encoding: chunked\r\n\r\n2\r\nhe\r\n3\r\nllo\r\n0\r\nA: b\r\n\r\n", body: "hello", reused: true},
-		"gzip":             {response: ok + "Content-Encoding: GZIP\r\n" + sized(zipped("hello")), body: "hello", reused: true},
-		"empty gzip":       {response: ok + "Content-Encoding: gzip\r\n" + sized(""), reused: true},
 		"informational":    {response: "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\n\r\n" + ok + sized("hello"), body: "hello", reused: true},
 		"until the end":    {response: "HTTP/1.0 200 OK\r\n\r\nhello", hangUp: true, body: "hello"},
 		"announced close":  {response: ok + "Connection: close\r\n" + sized("hello"), body: "hello"},
@@ -85,19 +75,6 @@ func TestInvalidHeaderIsNotSent(t *testing.T) {
 	}
 }
 
-func TestCompressionIsOptional(t *testing.T) {
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
-		_, _ = io.WriteString(w, q.Header.Get("Accept-Encoding"))
-	}))
-	defer s.Close()
-	for want, cfg := range map[string]Config{"gzip": {}, "": {NoCompression: true}} {
-		q, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, s.URL, nil)
-		if _, got, err := openPool(t, cfg).Do(q, 100); err != nil || string(got) != want {
-			t.Errorf("%+v: got %q and %v, want %q", cfg, got, err, want)
-		}
-	}
-}
-
 // The server speaks first, and the request is written only after that.
 func TestGreetingIsTheResponse(t *testing.T) {
 	for greeting, want := range map[string]string{
@@ -121,10 +98,10 @@ func TestGreetingIsTheResponse(t *testing.T) {
 		}
 		defer server.Close()
 		_, _ = io.WriteString(server, greeting)
-		for c.socket.state().Known && !c.socket.stale() {
+		for c.socket.state().Known && c.socket.state().Received == 0 {
 			time.Sleep(time.Millisecond)
 		}
-		if _, err := c.exchange(q, false, func(r *http.Response) error { return errors.New(r.Status) }); fmt.Sprint(err) != want {
+		if _, err := c.client.exchange(q, false, func(r *http.Response) error { return errors.New(r.Status) }); fmt.Sprint(err) != want {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
@@ -140,10 +117,9 @@ func TestUnsentRequestIsUnprocessed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.close()
-	for s.CloseClientConnections(); c.client.Err() == nil; {
-		time.Sleep(time.Millisecond)
-	}
-	if result, err := c.exchange(q, false, nil); result != failed || !errors.Is(err, ErrUnprocessed) {
+	s.CloseClientConnections()
+	c.client.(*http1).awaitServer()
+	if result, err := c.client.exchange(q, false, nil); result != failed || !errors.Is(err, ErrUnprocessed) {
 		t.Errorf("got outcome %d and %v, want an unprocessed request", result, err)
 	}
 }
@@ -230,7 +206,7 @@ func afterOneRequest(t *testing.T, then func(*net.TCPConn)) (*script, *Pool, *ne
 func TestDataOnAnIdleConnectionIsNoResponse(t *testing.T) {
 	s, p, server := afterOneRequest(t, func(*net.TCPConn) {})
 	_, _ = io.WriteString(server, "HTTP/1.1 500 Unsolicited\r\nContent-Length: 0\r\n\r\n")
-	for c := idleConn(p); !c.socket.stale(); {
+	for c := idleConn(p); c.client.Reserve() == nil && c.socket.state().Received <= uint64(len(emptyResponse)); {
 		time.Sleep(time.Millisecond)
 	}
 	if err := send(t, p, http.MethodGet, s.url); err != nil || s.conns.Load() != 2 {
@@ -254,8 +230,9 @@ func TestIdleConnectionIsClosedAfterTheServer(t *testing.T) {
 func TestIdleConnectionIsUsedAgain(t *testing.T) {
 	s, p, _ := afterOneRequest(t, func(*net.TCPConn) {})
 	for range 20 {
-		if idleConn(p).socket.stale() { // waits until net/http reads
-			t.Fatal("the connection is stale")
+		c := idleConn(p).client.(*http1)
+		for c.watchTimer.Reset(0); c.watching.TryLock(); runtime.Gosched() { // the request must interrupt the watch
+			c.watching.Unlock()
 		}
 		if err := send(t, p, http.MethodPost, s.url); err != nil || s.conns.Load() != 1 {
 			t.Fatalf("got %v after %d connections, want a success over the first", err, s.conns.Load())

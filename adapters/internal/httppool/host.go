@@ -120,7 +120,9 @@ func (h *host) dialFor(request chan<- dialResult, done <-chan struct{}) {
 		h.conns--
 		return
 	}
-	c.socket.allowReads() // net/http closes an idle connection when the server does
+	if client, ok := c.client.(*http1); ok {
+		client.becomeIdle()
+	}
 	h.multiplexed = h.multiplexed || c.multiplexed
 	h.ready = append(h.ready, c)
 	if h.ctx.Err() != nil || c.multiplexed && h.ready[0] != c && h.ready[len(h.ready)-2].client.Available() > 0 {
@@ -150,7 +152,8 @@ func (h *host) release(c *conn, result outcome) {
 	c.requests--
 	c.lastUsed = time.Now()
 	if !c.multiplexed {
-		if result == answered && h.noteResponse(c) {
+		c.spent = c.spent || result == answeredLast
+		if (result == answered || result == answeredLast) && h.noteResponse(c) {
 			return
 		}
 		h.ready = append(h.ready, c)

@@ -21,7 +21,6 @@ import (
 type Config struct {
 	TLS               *tls.Config // nil for the defaults
 	MaxConns, MaxIdle int         // per host; 0 means no limit
-	NoCompression     bool
 	// Dial, if set, opens the connections.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
@@ -29,7 +28,7 @@ type Config struct {
 // ErrUnprocessed marks the failure of a request that the server certainly has not processed.
 var ErrUnprocessed = errors.New("the server has not processed the request")
 
-// A Pool shares no connection with any other pool. It uses no proxy and follows no redirect.
+// A Pool shares no connection with any other pool. It uses no proxy, follows no redirect and unpacks no body.
 type Pool struct {
 	cfg Config
 
@@ -106,7 +105,7 @@ func (h *host) exchange(q *http.Request, read func(*http.Response) error, unused
 			return reconnect.Mark(err, ErrUnprocessed)
 		}
 		second := c.responses == 1
-		result, err := c.exchange(q, reused, read)
+		result, err := c.client.exchange(q, reused, read)
 		h.release(c, result)
 		if result == unanswered && second {
 			return h.settleUnanswered(q, read, err)

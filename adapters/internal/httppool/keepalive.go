@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"golang.org/x/net/http/httpguts"
-
-	"nines/internal/sleep"
 )
 
 // Some servers close each connection shortly after its first response, without announcing it. A second request that
@@ -79,11 +77,9 @@ func (h *host) noteResponse(c *conn) (taken bool) {
 // testIdle records whether the server closes a connection before ctx ends. If it does, the doubt remains, so that
 // further tests notice when the server changes.
 func (h *host) testIdle(ctx context.Context, c *conn) {
-	const pollInterval = 2 * time.Millisecond
-	closed := false
-	for !closed && sleep.For(ctx, pollInterval) {
-		closed = c.client.Err() != nil || c.socket.stale()
-	}
+	stopAbort := context.AfterFunc(ctx, c.close)
+	c.client.(*http1).awaitServer()
+	closed := stopAbort()
 	c.close()
 	h.pool.mu.Lock()
 	defer h.pool.mu.Unlock()

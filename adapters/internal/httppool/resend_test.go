@@ -55,7 +55,9 @@ func serveScript(t *testing.T, act func(c *net.TCPConn, request int64)) *script 
 	return s
 }
 
-func respond(c net.Conn) { _, _ = io.WriteString(c, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n") }
+const emptyResponse = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"
+
+func respond(c net.Conn) { _, _ = io.WriteString(c, emptyResponse) }
 
 func openPool(t *testing.T, cfg Config) *Pool {
 	p := New(cfg)

@@ -29,7 +29,7 @@ type route struct {
 }
 
 func (c *Client) newPool() *httppool.Pool {
-	return httppool.New(httppool.Config{TLS: c.tls, MaxIdle: maxIdle, NoCompression: true, Dial: c.config.Dial})
+	return httppool.New(httppool.Config{TLS: c.tls, MaxIdle: maxIdle, Dial: c.config.Dial})
 }
 
 func (c *Client) url(address, path string) string {

@@ -3,7 +3,8 @@ package httpclient
 import (
 	"bytes"
 	"encoding/base64"
-	"fmt"
+	"encoding/binary"
+	"encoding/hex"
 	"strconv"
 	"strings"
 
@@ -34,7 +35,9 @@ func (s *session) prefixOf(key uint64) string {
 	return s.client.keyStart(key) + s.prefix
 }
 
-func keyName(prefix string, key uint64) string { return fmt.Sprintf("%s%016x", prefix, key) }
+func keyName(prefix string, key uint64) string {
+	return prefix + hex.EncodeToString(binary.BigEndian.AppendUint64(nil, key))
+}
 
 // separator stands between the ID of a value and its padding. It tells a damaged value from other text, such as an
 // error page with status 200, which may not come from the store at all.
