@@ -66,9 +66,9 @@ func (l *limited) Next(op *bench.Op) bool {
 func TestHTTPRequestsReachTheServer(t *testing.T) {
 	const d = time.Second // a busy machine still completes a request in this time
 	for name, loop := range map[string]func(*httpTarget, int, time.Duration) (float64, error){
-		"nines":                         (*httpTarget).ninesClosedLoop,
-		"nines with its default client": (*httpTarget).ownClosedLoop,
-		"vegeta":                        (*httpTarget).vegetaClosedLoop,
+		"nines run":   httpClient(applicationClient).closedLoop,
+		"nines watch": httpClient(watchClient).closedLoop,
+		"vegeta":      (*httpTarget).vegetaClosedLoop,
 	} {
 		target := newHTTPTarget()
 		rate, err := loop(target, 4, d)

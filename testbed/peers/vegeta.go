@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"sync/atomic"
@@ -14,46 +12,60 @@ import (
 	vegeta "github.com/tsenart/vegeta/v12/lib"
 
 	"nines/adapters/existing/service"
+	"nines/adapters/host"
+	"nines/adapters/server/wire"
+	"nines/adapters/server/wire/httpclient"
 	"nines/bench"
 )
 
 // httpRate is the rate of the open loops over HTTP. Two CPUs sustain it with room to spare.
 const httpRate = 2000
 
-// httpClosedLoops compares the throughput of nines and vegeta on the same [httpTarget].
+// httpClients are the two ways in which nines sends HTTP requests. They share the code of their connections.
+var httpClients = []struct {
+	name string
+	open httpClient
+}{
+	{"nines run", applicationClient},
+	{"nines watch", watchClient},
+}
+
+// httpClosedLoops compares the throughput of nines and vegeta on an [httpTarget].
 func httpClosedLoops() comparison {
 	sessions := []int{1, 64}
-	return comparison{
+	c := comparison{
 		metrics: rateMetrics(sessions, "HTTP requests"),
-		ours: []candidate{
-			{"nines, vegeta's client", rates(sessions, closedOnNewTarget((*httpTarget).ninesClosedLoop))},
-			{"nines, default client", rates(sessions, closedOnNewTarget((*httpTarget).ownClosedLoop))},
-		},
-		theirs: []candidate{{"vegeta", rates(sessions, closedOnNewTarget((*httpTarget).vegetaClosedLoop))}},
+		theirs:  []candidate{{"vegeta", rates(sessions, closedOnNewTarget((*httpTarget).vegetaClosedLoop))}},
 	}
+	for _, client := range httpClients {
+		c.ours = append(c.ours, candidate{client.name, rates(sessions, closedOnNewTarget(client.open.closedLoop))})
+	}
+	return c
 }
 
 // httpOpenLoops compares the send lag and CPU use of nines and vegeta at a fixed rate. The CPU use
 // includes the server's. Each tool's own schedule defines the due times. A request counts as sent when
 // the goroutine that performs it receives it.
 func httpOpenLoops() comparison {
-	return comparison{
+	c := comparison{
 		metrics: lagMetrics("2,000 HTTP requests/s"),
-		ours: []candidate{
-			{"nines, vegeta's client", measureLag(openOnNewTarget((*httpTarget).ninesOpenLoop))},
-			{"nines, default client", measureLag(openOnNewTarget((*httpTarget).ownOpenLoop))},
-		},
-		theirs: []candidate{{"vegeta", measureLag(openOnNewTarget((*httpTarget).vegetaOpenLoop))}},
+		theirs:  []candidate{{"vegeta", measureLag(openOnNewTarget((*httpTarget).vegetaOpenLoop))}},
 	}
+	for _, client := range httpClients {
+		c.ours = append(c.ours, candidate{client.name, measureLag(openOnNewTarget(client.open.openLoop))})
+	}
+	return c
 }
 
 // An httpTarget is a loopback server in this process that responds at once, and a keep-alive client for
-// it. Both tools send the same GET request through that client, which compares only their load generators.
-// No command of nines uses such a client, so nines is also measured with its own.
+// vegeta. All tools send it GET requests without a body.
 type httpTarget struct {
 	*httptest.Server
 	served atomic.Int64
 }
+
+// fixedPath is the path of the tools that repeat one request. It is as long as those of [applicationClient].
+const fixedPath = "/items/0000000000000001"
 
 func newHTTPTarget() *httpTarget {
 	t := new(httpTarget)
@@ -78,50 +90,42 @@ func openOnNewTarget(loop func(*httpTarget, time.Duration, *hdrhistogram.Histogr
 	}
 }
 
-// get sends one HTTP GET request to the server, whatever the operation.
-func (t *httpTarget) get(ctx context.Context, _ *bench.Op) (bench.Reply, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, t.URL, nil)
-	if err != nil {
-		return bench.Reply{}, err
-	}
-	response, err := t.Client().Do(request)
-	if err != nil {
-		return bench.Reply{}, err
-	}
-	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK {
-		return bench.Reply{}, fmt.Errorf("status %s", response.Status)
-	}
-	_, err = io.Copy(io.Discard, response.Body)
-	return bench.Reply{}, err
+// An httpClient returns a target as a cluster of one node.
+type httpClient func(*httpTarget) (bench.Cluster, error)
+
+// applicationClient is the client of applications and system files. It fills in a template for each request.
+func applicationClient(t *httpTarget) (bench.Cluster, error) {
+	request := &wire.Request{Method: http.MethodGet, Path: "/items/{{.Key}}"}
+	c, err := httpclient.New(wire.Config{Application: true, Read: request, Write: request})
+	return application{c, host.Place{Name: "n1", Client: t.Listener.Addr().String()}}, err
 }
 
-func (t *httpTarget) ninesClosedLoop(sessions int, d time.Duration) (float64, error) {
-	w, err := mixed()
-	if err != nil {
-		return 0, err
-	}
-	return closedLoop(&cluster{Cluster: bench.Func(t.get)}, w, sessions, d)
+// An application is a [bench.Cluster] with one instance.
+type application struct {
+	*httpclient.Client
+	at host.Place
 }
 
-func (t *httpTarget) ninesOpenLoop(d time.Duration, late *hdrhistogram.Histogram) error {
-	return openLoopOn(bench.Func(t.get), httpRate, d, late)
+func (a application) Nodes() []string { return []string{a.at.Name} }
+
+func (a application) Dial(ctx context.Context, _ string, session uint64) (bench.Client, error) {
+	return a.Client.Dial(ctx, a.at, "", session)
 }
 
-// ownClient returns the server as nines watch sees a URL.
-func (t *httpTarget) ownClient() (*service.Cluster, error) {
-	h := &service.HTTP{URL: t.URL}
+// watchClient is the client with which nines watch probes a URL.
+func watchClient(t *httpTarget) (bench.Cluster, error) {
+	h := &service.HTTP{URL: t.URL + fixedPath}
 	c := new(service.Cluster)
 	c.Add("n1", h)
 	return c, h.Open()
 }
 
-func (t *httpTarget) ownClosedLoop(sessions int, d time.Duration) (float64, error) {
+func (open httpClient) closedLoop(t *httpTarget, sessions int, d time.Duration) (float64, error) {
 	w, err := mixed()
 	if err != nil {
 		return 0, err
 	}
-	c, err := t.ownClient()
+	c, err := open(t)
 	if err != nil {
 		return 0, err
 	}
@@ -129,8 +133,8 @@ func (t *httpTarget) ownClosedLoop(sessions int, d time.Duration) (float64, erro
 	return closedLoop(&cluster{Cluster: c}, w, sessions, d)
 }
 
-func (t *httpTarget) ownOpenLoop(d time.Duration, late *hdrhistogram.Histogram) error {
-	c, err := t.ownClient()
+func (open httpClient) openLoop(t *httpTarget, d time.Duration, late *hdrhistogram.Histogram) error {
+	c, err := open(t)
 	if err != nil {
 		return err
 	}
@@ -164,7 +168,7 @@ func (t *httpTarget) vegetaOpenLoop(d time.Duration, late *hdrhistogram.Histogra
 func (t *httpTarget) attack(pace vegeta.Pacer, d time.Duration, take func(*vegeta.Result) error, opts ...func(*vegeta.Attacker)) error {
 	a := vegeta.NewAttacker(append(opts, vegeta.Client(t.Client()))...)
 	var failed error
-	for r := range a.Attack(vegeta.NewStaticTargeter(vegeta.Target{Method: http.MethodGet, URL: t.URL}), pace, d, "") {
+	for r := range a.Attack(vegeta.NewStaticTargeter(vegeta.Target{Method: http.MethodGet, URL: t.URL + fixedPath}), pace, d, "") {
 		if failed == nil && r.Error != "" {
 			failed = errors.New(r.Error)
 		}
