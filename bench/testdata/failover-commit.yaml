@@ -1,5 +1,4 @@
-description: A shard is killed, either at any time or while it coordinates a transaction that has all its votes.
-systems: [2pc, 3pc, paxoscommit, 2pc-raft]
+description: A node of a sharded system is killed.
 time: virtual
 warmup: 1s
 duration: 25s
@@ -7,6 +6,6 @@ load: {rate: 200, abandon: 5s}
 workload: {name: bank, accounts: 60, reads: 0}
 probes: {rate: 50, once: true}
 matrix:
-  faults[0].fault: [kill(n1), "at(voted, kill(coordinator))"]
+  faults[0].fault: [kill(n1)]
 faults:
   - {at: 3s, jitter: 1s, for: 10s, fault: kill(n1)}

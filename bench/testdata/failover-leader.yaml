@@ -1,5 +1,4 @@
 description: The leader of a consensus protocol is killed or isolated.
-systems: [etcdraft, hashiraft, raft, paxos, omnipaxos]
 time: virtual
 warmup: 1s
 duration: 16s

@@ -1,5 +1,4 @@
 description: A node of a consensus protocol without a leader is killed.
-systems: [paxos-classic]
 time: virtual
 warmup: 1s
 duration: 35s

@@ -1,5 +1,4 @@
 description: Key-value and transactional workloads at a fixed open-loop rate, without faults.
-systems: [single, etcdraft, hashiraft, raft, paxos, omnipaxos, paxos-classic, 2pc, 3pc, paxoscommit, 2pc-raft]
 time: virtual
 warmup: 500ms
 duration: 5s

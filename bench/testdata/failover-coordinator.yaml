@@ -1,0 +1,11 @@
+description: A node is killed while it coordinates a transaction that has all its votes.
+time: virtual
+warmup: 1s
+duration: 25s
+load: {rate: 200, abandon: 5s}
+workload: {name: bank, accounts: 60, reads: 0}
+probes: {rate: 50, once: true}
+matrix:
+  faults[0].fault: ["at(voted, kill(coordinator))"]
+faults:
+  - {at: 3s, jitter: 1s, for: 10s, fault: "at(voted, kill(coordinator))"}
