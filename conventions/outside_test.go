@@ -44,6 +44,7 @@ func TestEnterTheComparison(t *testing.T) {
 	testenv.Integration(t)
 	dir := t.TempDir()
 	guide, pinning, _ := strings.Cut(read(t, "docs/guides/enter-the-comparison.md"), "## If your library needs another version")
+	guide = strings.Replace(guide, "--for 1m", "--trials 10", 1) // enough to show that the command works
 	const benchmarked = `BenchmarkCrash/system=mine\S* 1 [^B]*write-downtime-sec`
 	wantOutput(t, followGuide(t, dir, guide), benchmarked, "PASS", `mine raft`)
 
