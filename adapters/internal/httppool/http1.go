@@ -157,6 +157,9 @@ func encode(b *bytes.Buffer, q *http.Request) error {
 			return fmt.Errorf("http: invalid header field %q", name) // the value may be a secret
 		}
 	}
+	if q.ContentLength > maxDirectWrite { // or the buffer would be copied each time that it doubles
+		b.Grow(int(q.ContentLength) + maxDirectWrite)
+	}
 	return q.Write(b)
 }
 
