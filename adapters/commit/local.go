@@ -110,6 +110,7 @@ func (n *Node) admit(l *Local) {
 
 // hold acquires l's locks. From now on, l is in doubt.
 func (n *Node) hold(l *Local) {
+	n.cfg.Meter.Dependencies(len(l.keys))
 	for _, w := range n.locks.acquire(l) {
 		n.refuse(w, errLockConflict)
 	}

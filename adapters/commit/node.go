@@ -162,6 +162,7 @@ func (n *Node) retryAll() {
 
 // Append adds a record to the log. Kinds below [FirstKind] are reserved for the node.
 func (n *Node) Append(kind byte, data []byte) {
+	n.cfg.Meter.Commands(1)
 	n.index++
 	n.out.Records = append(n.out.Records, disk.Record{Kind: kind, Index: n.index, Data: data})
 }

@@ -33,6 +33,7 @@ func (n *Node) Recover(s step.Stable) error {
 }
 
 func (n *Node) replay(kind byte, data []byte) error {
+	n.cfg.Meter.Commands(1)
 	r := NewReader(data, len(n.cfg.Members))
 	if kind >= FirstKind {
 		return cmp.Or(n.protocol.Replay(kind, r), r.Err())

@@ -11,6 +11,8 @@
 // but never before the previous message. On a link without delay and with nothing in flight, the sender
 // calls the receiver's handler directly.
 //
+// With Config.Bandwidth, a node transmits its messages one after the other, whichever node they are for.
+//
 // With Config.TCP, faults apply to the packets of a model of TCP. A lost message is then retransmitted, and
 // delays those behind it. A payload can choose among several connections with a method Connection() uint8,
 // and order holds only within a connection.
@@ -44,6 +46,9 @@ type Config struct {
 	Spares  []string // additional nodes, placed at the sites of Nodes in round-robin order
 	Profile Profile  // the zero Profile adds no delay
 	Seed    uint64   // seeds loss, jitter and other random decisions
+
+	// Bandwidth is how many bytes per second each node can send to all others together, or 0 for no limit.
+	Bandwidth int
 
 	// Precise waits for delayed messages with a high-resolution timer, which is accurate to tens of
 	// microseconds but does not work in virtual time. Otherwise the fabric uses package time, which
@@ -80,12 +85,13 @@ func (c Config) names() []string { return slices.Concat(c.Nodes, c.Spares) }
 
 // A Fabric is the set of links between all nodes. It is safe for concurrent use.
 type Fabric struct {
-	queue int
-	tcp   bool
-	loop  *eventloop.Loop // if nil, the fabric uses goroutines and package time
-	start time.Time       // time origin, if there is no loop
-	nodes map[string]*node
-	links []*link // excludes links from a node to itself, which have no faults
+	bandwidth int
+	queue     int
+	tcp       bool
+	loop      *eventloop.Loop // if nil, the fabric uses goroutines and package time
+	start     time.Time       // time origin, if there is no loop
+	nodes     map[string]*node
+	links     []*link // excludes links from a node to itself, which have no faults
 
 	mu       sync.Mutex    // guards the fields below and parts of link; never held while waiting
 	due      dueHeap       // the links with messages in flight
@@ -104,6 +110,10 @@ type node struct {
 	attached atomic.Pointer[Endpoint]
 	out, in  []*link // the node's links, excluding the link to itself
 	to       map[string]*link
+
+	// With a bandwidth, guarded by Fabric.mu:
+	free    time.Duration // when its last message has been transmitted, since Fabric.start
+	sending time.Duration // how long all its transmissions take
 }
 
 // New returns a fabric with no attached endpoints. The caller must close it.
@@ -112,12 +122,13 @@ func New(cfg Config) (*Fabric, error) {
 		return nil, err
 	}
 	f := &Fabric{
-		queue: cfg.Queue,
-		tcp:   cfg.TCP,
-		loop:  cfg.Agenda,
-		start: time.Now(),
-		nodes: make(map[string]*node),
-		done:  make(chan struct{}),
+		bandwidth: cfg.Bandwidth,
+		queue:     cfg.Queue,
+		tcp:       cfg.TCP,
+		loop:      cfg.Agenda,
+		start:     time.Now(),
+		nodes:     make(map[string]*node),
+		done:      make(chan struct{}),
 	}
 	f.timers = &link{f: f, heapIndex: -1}
 	if f.queue == 0 {
@@ -191,6 +202,14 @@ func (f *Fabric) Cost() (messages, bytes uint64) {
 		bytes += l.bytes.Load()
 	}
 	return messages, bytes
+}
+
+// Sending returns how long the messages of a node have taken of its bandwidth, without those that still wait.
+func (f *Fabric) Sending(name string) time.Duration {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	n := f.nodes[name]
+	return n.sending - max(0, n.free-f.now())
 }
 
 // Overflow returns how many messages were dropped because a link's queue was

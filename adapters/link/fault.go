@@ -105,7 +105,7 @@ func check(l chaos.LinkFault) error {
 // setFaults replaces the active faults. Fabric.mu must be held once l is shared.
 func (l *link) setFaults(faults []*activeFault) {
 	l.faults = faults
-	l.slowPath.Store(l.base > 0 || len(faults) > 0 || l.hadFault)
+	l.slowPath.Store(l.base > 0 || l.limited() || len(faults) > 0 || l.hadFault)
 	l.clogged = slices.ContainsFunc(faults, func(y *activeFault) bool { return y.Clog })
 }
 
@@ -117,7 +117,7 @@ type outcome struct {
 
 // applyFaults decides the outcome of a message of size bytes that is sent now. Fabric.mu must be held.
 func (l *link) applyFaults(payload any, size int) outcome {
-	v := outcome{delay: l.base, copies: 1}
+	v := outcome{delay: l.leave(size) + l.base, copies: 1}
 	if len(l.faults) == 0 {
 		return v
 	}
@@ -170,9 +170,27 @@ func (y *activeFault) transmit(now time.Duration, size int) time.Duration {
 	if y.Rate == 0 {
 		return 0
 	}
-	took := time.Duration(float64(size) / float64(y.Rate) * float64(time.Second))
-	y.free = max(y.free, now) + took
+	y.free = max(y.free, now) + transmission(size, y.Rate)
 	return y.free - now
+}
+
+func transmission(size int, bytesPerSecond int64) time.Duration {
+	return time.Duration(float64(size) / float64(bytesPerSecond) * float64(time.Second))
+}
+
+// limited reports whether the link's messages use up the bandwidth of their sender.
+func (l *link) limited() bool { return l.f.bandwidth > 0 && l.from != l.to }
+
+// leave returns how long a message of size bytes takes to leave its sender. One for a node that is down or cut off takes
+// no bandwidth, because TCP would stop sending. Fabric.mu must be held.
+func (l *link) leave(size int) time.Duration {
+	if !l.limited() || l.to.attached.Load() == nil || slices.ContainsFunc(l.faults, func(y *activeFault) bool { return y.Cut }) {
+		return 0
+	}
+	n, now, took := l.from, l.f.now(), transmission(size, int64(l.f.bandwidth))
+	n.free = max(n.free, now) + took
+	n.sending += took
+	return n.free - now
 }
 
 // dropBacklog frees the bandwidth that a large message took, if that was for a node which has since stopped, or was down.

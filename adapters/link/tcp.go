@@ -123,9 +123,9 @@ func (l *link) transmit(payload any, size int) {
 	}
 }
 
-// drained returns when the link's rate limits will have transmitted their backlog.
+// drained returns when the link's rate limits and its sender will have transmitted their backlog.
 func (l *link) drained() time.Duration {
-	at := l.f.now()
+	at := max(l.f.now(), l.from.free)
 	for _, y := range l.faults {
 		at = max(at, y.free)
 	}

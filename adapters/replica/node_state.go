@@ -22,6 +22,7 @@ func (n *Node) Apply(index uint64, command []byte) {
 		n.state.Advance(index)
 		return
 	}
+	n.env.Meter.Commands(1)
 	before := n.state.Digest()
 	applied, reply, err := n.state.Apply(index, command)
 	if after := n.state.Digest(); after != before && n.env.Trace != nil {

@@ -43,6 +43,8 @@ type Env struct {
 	// Trace, if not nil, takes the index of an applied command, and the digest of the state machine before and after it.
 	// It never blocks. If all nodes call it, as a [Node] does, a report names the first command in which replicas differ.
 	Trace func(index, before, after uint64)
+	// Meter takes the work of the node. A [Node] reports the commands that it applies.
+	Meter Meter
 	// Agenda, if not nil, is the event loop that runs the node, its links and its disk. The node then
 	// starts no goroutines and uses the loop's time as its clock. A system must declare that it
 	// supports this.

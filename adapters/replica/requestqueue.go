@@ -14,6 +14,15 @@ type requestQueue interface {
 	// QueueRequest calls serve when the node gets to a request of size bytes, or after the node has stopped. If the queue is
 	// full, it never calls serve.
 	QueueRequest(size int, serve func())
+	// Respond calls send when the node has done the work that it has reported to its [Meter].
+	Respond(send func())
+}
+
+// afterWork delays the responses to a session until the node has done the work that produced them.
+type afterWork struct{ *Session }
+
+func (s afterWork) Complete(attempt uint64, r bench.Reply, err error) {
+	s.server.queue.Respond(func() { s.Session.Complete(attempt, r, err) })
 }
 
 func (s *Server) queuesRequests() bool { return s.queue != nil && s.queue.QueuesRequests() }
@@ -22,6 +31,7 @@ func (s *Server) queuesRequests() bool { return s.queue != nil && s.queue.Queues
 // back, so the outcome is unknown to it.
 func (s *Session) enqueue(c Call) {
 	server := s.server
+	c.Done = afterWork{s}
 	server.queue.QueueRequest(requestSize(&c.Op), func() {
 		var err error
 		switch {

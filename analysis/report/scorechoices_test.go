@@ -42,8 +42,24 @@ func onNodes(nodes int, throughput, busiest float64) analysis.Summary {
 	s := steady(100, 1)
 	s.Throughput = throughput
 	s.Facts.Nodes = make([]string, nodes)
-	s.Facts.CPUModel = &results.CPUModel{Period: time.Second, Nodes: []results.NodeCPU{{Busy: time.Duration(busiest * 1e9)}}}
+	busy := results.NodeCPU{Busy: time.Duration(busiest * 1e9), Work: results.CPUWork{Commands: 100}}
+	costs := results.CPUCosts{PerCommand: time.Millisecond, PerMessage: time.Millisecond}
+	s.Facts.CPUModel = &results.CPUModel{CPUCosts: costs, Period: time.Second, Nodes: []results.NodeCPU{busy}}
 	return s
+}
+
+// doing is a system on nine nodes, whose busiest one is saturated by this work.
+func doing(name string, throughput float64, work results.CPUWork) scorecard.Row {
+	trial := onNodes(9, throughput, 1)
+	trial.Facts.CPUModel.Nodes[0].Work = work
+	return withStep(scoredRow(name, 1000, 1), scorecard.CapacityStep, trial)
+}
+
+// sending is a system on nine nodes, whose capacity its bandwidth limits.
+func sending(name string, throughput float64) scorecard.Row {
+	trial := onNodes(9, throughput, 0.1)
+	trial.Facts.CPUModel.Nodes[0].Sending = time.Second
+	return withStep(scoredRow(name, 1000, 1), scorecard.CapacityStep, trial)
 }
 
 func committing(name string, offered, commits float64) scorecard.Row {
@@ -107,6 +123,13 @@ func TestWhatToChoose(t *testing.T) {
 		{"a lower bound that is low", "Requests/s on 9 nodes", []scorecard.Row{sized("waiting", 200, 0.1), sized("busy", 800, 1)}, ""},
 		{"a lower bound behind a third system", "Requests/s on 9 nodes",
 			[]scorecard.Row{sized("waiting", 200, 0.1), sized("slow", 400, 1), sized("busy", 800, 1)}, ""},
+		{"a lead that cheaper messages would undo", "Requests/s on 9 nodes", []scorecard.Row{
+			doing("chatty", 1000, results.CPUWork{Commands: 1, Messages: 9}), doing("quiet", 1700, results.CPUWork{Commands: 10})}, ""},
+		{"a lead with any costs", "Requests/s on 9 nodes", []scorecard.Row{
+			doing("chatty", 1000, results.CPUWork{Commands: 1, Messages: 9}), doing("quiet", 2100, results.CPUWork{Commands: 10})}, "quiet"},
+		{"a lead from free commands", "Requests/s on 9 nodes", []scorecard.Row{
+			doing("chatty", 1000, results.CPUWork{Commands: 1, Messages: 9}), doing("unmetered", 9000, results.CPUWork{Messages: 1})}, ""},
+		{"saturated links", "Requests/s on 9 nodes", []scorecard.Row{sending("leader", 1000), sending("spread", 1200)}, "spread"},
 		{"the offered rate", "Commits/s, few accounts", []scorecard.Row{committing("all", 100, 100), committing("few", 100, 20)}, "all"},
 		{"a lower offered rate", "Commits/s, few accounts", []scorecard.Row{committing("all", 100, 100), committing("more", 1000, 500)}, ""},
 		{"late without faults", "Failover after a crash",

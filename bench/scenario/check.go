@@ -157,6 +157,9 @@ func (d *decoder) checkRealServer(s *Scenario, e *SystemEntry) {
 	if s.Disk.Sync > 0 && d.ok("disk.sync") || s.Disk.Bandwidth > 0 && d.ok("disk.bandwidth") {
 		d.failf("disk", "%s does its own disk I/O, whose speed cannot be set: remove sync and bandwidth", e.Name)
 	}
+	if s.Bandwidth > 0 && d.ok("bandwidth") {
+		d.failf("bandwidth", "%s has its own network, whose bandwidth cannot be set: remove it, and inject the fault rate", e.Name)
+	}
 	if !s.Load.Forward && d.ok("load.forward") {
 		d.failf("load.forward", "%s decides for itself whether to forward requests: remove it", e.Name)
 	}

@@ -10,6 +10,7 @@ func (d *decoder) checkZeros(s *Scenario) {
 			d.failf(path, "0 is not allowed: %s", remedy)
 		}
 	}
+	refuse("bandwidth", s.Bandwidth == 0, "remove it for an unlimited bandwidth, or inject the fault isolate to cut a node off")
 	refuse("disk.bandwidth", s.Disk.Bandwidth == 0, "remove it for an unlimited bandwidth, or inject the fault stall to stop a disk")
 	refuse("load.max_in_flight", s.Load.MaxInFlight == 0 && s.Load.ofKnee(), "remove it for a limit of rate × abandon, or set 1 or more")
 	if w := &s.Workload; w.Distribution == hotspot {

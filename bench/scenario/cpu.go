@@ -15,7 +15,7 @@ type CPU struct {
 
 	Model string // the preset that supplies the costs which are not given, or ""
 	// The costs of the model of CPU time. It applies if any is above 0.
-	PerMessage, PerRequest, PerKiB time.Duration
+	PerMessage, PerRequest, PerKiB, PerCommand, PerDependency time.Duration
 }
 
 // goTCP is the preset with the costs of a Go server that has TCP connections to its peers, and serves its clients over
@@ -23,12 +23,21 @@ type CPU struct {
 const goTCP = "go-tcp"
 
 const (
-	goTCPPerMessage = 4900 * time.Nanosecond
-	goTCPPerRequest = 24 * time.Microsecond
-	goTCPPerKiB     = 90 * time.Nanosecond
+	goTCPPerMessage    = 4900 * time.Nanosecond
+	goTCPPerRequest    = 24 * time.Microsecond
+	goTCPPerKiB        = 90 * time.Nanosecond
+	goTCPPerCommand    = 2500 * time.Nanosecond
+	goTCPPerDependency = 900 * time.Nanosecond
 )
 
-func (c *CPU) hasCosts() bool { return c.PerMessage > 0 || c.PerRequest > 0 || c.PerKiB > 0 }
+func (c *CPU) hasCosts() bool {
+	return max(c.PerMessage, c.PerRequest, c.PerKiB, c.PerCommand, c.PerDependency) > 0
+}
+
+// CPUModelFields returns the paths of the fields that define the model of CPU time.
+func CPUModelFields() []string {
+	return []string{"cpu.model", "cpu.per_message", "cpu.per_request", "cpu.per_kib", "cpu.per_command", "cpu.per_dependency"}
+}
 
 // costField declares one cost of the model.
 func (c *CPU) costField(name, about string, p *time.Duration, preset time.Duration) field {
@@ -66,8 +75,10 @@ func cpuFields(c *CPU) []field {
 		byDefault:  is(&c.Model, "").called("none"),
 	},
 		c.costField("per_message", "Modeled CPU time to send a message to another node, and again to receive it.", &c.PerMessage, goTCPPerMessage),
-		c.costField("per_request", "Modeled CPU time to receive and answer a request, at each node that handles it.", &c.PerRequest, goTCPPerRequest),
+		c.costField("per_request", "Modeled CPU time to receive and answer a client's request. Forwarding it to the leader costs two messages.", &c.PerRequest, goTCPPerRequest),
 		c.costField("per_kib", "Additional modeled CPU time for each 1,024 bytes of a message or request.", &c.PerKiB, goTCPPerKiB),
+		c.costField("per_command", "Modeled CPU time to log and apply a command, at each node that applies it.", &c.PerCommand, goTCPPerCommand),
+		c.costField("per_dependency", "Modeled CPU time for one lookup or update in an index of dependencies, or to take one lock.", &c.PerDependency, goTCPPerDependency),
 	}
 }
 

@@ -56,6 +56,13 @@ func clusterFields(s *Scenario, cat *Catalog) []field {
 		codec:      links(&s.Links, cat),
 		byDefault:  is(&s.Links, Links{Profile: "lan"}).or("`none` if all systems are real servers"),
 	}, {
+		name: "bandwidth",
+		about: "How much each in-process node can send to all its peers together, such as `1Gbit/s`. Further messages " +
+			"wait. For one link, or for a real server, inject the fault `rate`.",
+		codec:     unlessZero(&s.Bandwidth, bandwidth(&s.Bandwidth)),
+		byDefault: is(&s.Bandwidth, 0).called("unlimited"),
+		condition: true,
+	}, {
 		name: "transport",
 		about: "What network faults do on simulated links. With `messages` they drop whole messages. With `tcp` " +
 			"they drop packets, and the link retransmits, backs off and reconnects. Real servers use their own " +
@@ -173,7 +180,7 @@ func links(l *Links, cat *Catalog) codec {
 				table.read(d, path, n)
 			case yaml.MappingNode:
 				d.failf(path, "found a mapping: want a round-trip time such as 20ms, the name of a profile, or a table such as [[0ms, 1ms], [1ms, 0ms]]; "+
-					"for jitter, packet loss and bandwidth, inject the faults delay, loss and rate")
+					"for jitter and packet loss, inject the faults delay and loss; for the bandwidth of a node, set the field bandwidth")
 			default:
 				if rtt, err := quantity.Duration(n.Value); err == nil {
 					duration(&rtt, 0).read(d, path, n)

@@ -24,6 +24,7 @@ type Scenario struct {
 	Sudo        bool     // become root on those machines with sudo
 	Time        Time
 	Links       Links
+	Bandwidth   int    // what each in-process node can send to its peers, in bytes per second, or 0 for unlimited
 	Transport   string // what simulated links do with a lost message: "messages" or "" drops it, and "tcp" retransmits it
 	Leader      string // the first leader: a node, CentralLeader, ElectedLeader, or "" for the default
 	Disk        Disk

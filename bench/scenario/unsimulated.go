@@ -14,7 +14,7 @@ import (
 
 // simulatedFields returns the paths of the fields that only in-process systems can apply.
 func simulatedFields() []string {
-	return []string{"time", "disk", "batch", "load.forward", "cpu.model", "cpu.per_message", "cpu.per_request", "cpu.per_kib"}
+	return append([]string{"time", "disk", "bandwidth", "batch", "load.forward"}, CPUModelFields()...)
 }
 
 // onRealServers is the last resort for a built-in scenario that is invalid with its overrides. If they choose real

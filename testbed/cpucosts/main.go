@@ -5,6 +5,8 @@
 //
 // A message is half of a TCP echo of 64 bytes, and a request is an HTTP POST of 64 bytes. An echo with 16 KiB more
 // gives the cost of size. Each cost is the median of five rounds over 16 connections.
+//
+// The costs of a command and of a dependency come from the built-in protocols, which the nines on the PATH runs.
 package main
 
 import (
@@ -61,7 +63,7 @@ func measure() error {
 	report("per_message", perMessage)
 	report("per_request", perRequest)
 	report("per_kib", perKiB)
-	return nil
+	return measureProtocols()
 }
 
 func report(field string, costs []time.Duration) {

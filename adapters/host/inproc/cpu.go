@@ -35,6 +35,14 @@ func (n *node) link() replica.Port {
 	return n.cpu.Port(n.name, n.port)
 }
 
+// meter returns what takes the work of the node's replica, or nil if CPU time is free.
+func (c *Cluster) meter(n *node) replica.Meter {
+	if c.cfg.CPUCosts.Free() {
+		return nil
+	}
+	return n.cpu.Charge
+}
+
 // endWork discards the queue of a node whose process ends, and lets its timers run so that it can stop. The result fails
 // the requests that were waiting.
 func (n *node) endWork() (failRequests func()) {
@@ -150,7 +158,7 @@ func (c *Cluster) ModeledCPU() (all []results.NodeCPU) {
 	}
 	for _, name := range slices.Concat(c.cfg.Nodes, c.spares) {
 		u := c.nodes[name].cpu.Usage()
-		all = append(all, results.NodeCPU{Node: name, Used: u.Used, Busy: u.Busy, Dropped: u.Dropped})
+		all = append(all, results.NodeCPU{Node: name, Used: u.Used, Busy: u.Busy, Sending: c.fabric.Sending(name), Dropped: u.Dropped, Work: u.Work})
 	}
 	return all
 }

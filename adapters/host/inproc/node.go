@@ -78,6 +78,7 @@ func (c *Cluster) start(n *node) error {
 		Points:  func(p replica.Point) <-chan struct{} { return c.reached(n, p) },
 		Log:     c.cfg.Log(n.name),
 		Trace:   n.applied.Record,
+		Meter:   c.meter(n),
 		Agenda:  n.timers.Loop(),
 	}, c.open, c.cfg.Server)
 	if err != nil {

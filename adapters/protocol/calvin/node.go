@@ -53,7 +53,9 @@ func newNode(cfg config, env step.Config) (*node, error) {
 	return n, nil
 }
 
-func (n *node) executeFrom(c checkpoint) { n.scheduler = newScheduler(c, n.shard, n.overtakes) }
+func (n *node) executeFrom(c checkpoint) {
+	n.scheduler = newScheduler(c, n.shard, n.overtakes, n.env.Meter)
+}
 
 func (n *node) member(shard, replica int) int { return shard*n.replicas + replica }
 func (n *node) counterpart(shard int) int     { return n.member(shard, n.env.Self%n.replicas) }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"nines/adapters/kv"
+	"nines/adapters/replica"
 )
 
 // A scheduler merges the batches of all sequencers, and executes its shard's part of them.
@@ -13,6 +14,7 @@ type scheduler struct {
 	checkpoint // its values also have the writes of the finished tasks in the window
 	shard      int
 	overtakes  bool
+	meter      replica.Meter
 
 	inputs   []input // by sequencer
 	window   []*task // the scheduled transactions after the epoch executed, in order
@@ -51,12 +53,13 @@ type task struct {
 	replaced [][]byte // the former value for each write of the effect, once it is applied
 }
 
-func newScheduler(from checkpoint, shard int, overtakes bool) *scheduler {
+func newScheduler(from checkpoint, shard int, overtakes bool, meter replica.Meter) *scheduler {
 	shards := len(from.verdicts)
 	return &scheduler{
 		checkpoint: from,
 		shard:      shard,
 		overtakes:  overtakes,
+		meter:      meter,
 		inputs:     slices.Repeat([]input{{through: from.executed}}, shards),
 		locks:      lockTable{byKey: make(map[uint64]lock)},
 		waiting:    make(map[position]*task),
@@ -136,6 +139,8 @@ func (s *scheduler) schedule(next *transaction) {
 		t.claims = nil
 	}
 	s.window = append(s.window, t)
+	s.meter.Commands(1)
+	s.meter.Dependencies(len(t.claims))
 	s.locks.request(t)
 }
 

@@ -16,7 +16,7 @@ func scheduled(all ...[]bench.Micro) *scheduler {
 		r := request{ticket: ticket{Serial: uint64(i)}, micros: micros}
 		b.Txns = append(b.Txns, &transaction{position{Epoch: 1, Index: i}, r, split(micros, 2)})
 	}
-	s := newScheduler(emptyCheckpoint(2), 0, false)
+	s := newScheduler(emptyCheckpoint(2), 0, false, nil)
 	s.onBatches(0, b)
 	s.onBatches(1, batches{Through: 1})
 	s.run()

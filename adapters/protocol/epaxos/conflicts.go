@@ -61,6 +61,7 @@ func (c *cell) trim() {
 
 // dependencies returns the known commands that conflict with c.
 func (n *node) dependencies(c *command) deps {
+	n.env.Meter.Dependencies(len(c.meets))
 	d := make(deps, len(n.rows))
 	for r := range d {
 		d[r] = n.rows[r].floor
@@ -73,6 +74,7 @@ func (n *node) dependencies(c *command) deps {
 
 // index sets the command of an instance. From now on, this node makes conflicting commands depend on it.
 func (n *node) index(in *instance, c *command) {
+	n.env.Meter.Dependencies(len(c.joins))
 	in.command = c
 	for _, l := range c.joins {
 		l[in.row].add(in)

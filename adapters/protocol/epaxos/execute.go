@@ -99,6 +99,7 @@ func (n *node) visit(in *instance) reach {
 	if !pushed {
 		return result
 	}
+	n.env.Meter.Dependencies(len(in.command.meets))
 	for r, last := range in.deps {
 		if last > n.rows[r].complete { // an unknown command may conflict
 			return reach{blocked: n.rows[r].gap(last)}
@@ -171,6 +172,7 @@ func (n *node) execute(in *instance) {
 	for _, l := range in.command.joins {
 		l[in.row].executed = max(l[in.row].executed, in.index)
 	}
+	n.env.Meter.Commands(1)
 	if in.command.writes || in.request != nil {
 		reply, err := n.store.apply(in.command)
 		n.respond(in.request, reply, err)

@@ -212,6 +212,7 @@ func (n *node) changeRole(s *raft.SoftState) {
 
 // apply applies committed entries and completes the local calls that wait for them.
 func (n *node) apply(m *pb.Message) error {
+	n.env.Meter.Commands(len(m.Entries))
 	if err := n.applyEntries(m.Entries, n.waiters.Answer); err != nil {
 		return err
 	}

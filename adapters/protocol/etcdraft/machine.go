@@ -274,6 +274,7 @@ func (m *raftMachine) persist(msg *pb.Message, out *step.Output) error {
 
 // apply feeds committed entries to the state machine.
 func (m *raftMachine) apply(msg *pb.Message, out *step.Output) error {
+	m.cfg.Meter.Commands(len(msg.Entries))
 	err := m.applyEntries(msg.Entries, func(session, seq uint64, r bench.Reply, err error) {
 		if c, ok := m.calls[session]; ok && c.Seq == seq {
 			delete(m.calls, session)

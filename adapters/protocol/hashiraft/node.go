@@ -179,6 +179,7 @@ func (n *node) propose() {
 // completeApplied completes the calls whose commands were applied. It runs in the state machine's
 // goroutine.
 func (n *node) completeApplied(done []applied) {
+	n.env.Meter.Commands(len(done))
 	n.matched = n.proposals.match(done, n.matched[:0])
 	for i := range n.matched {
 		m := &n.matched[i]

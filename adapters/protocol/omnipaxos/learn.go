@@ -11,6 +11,7 @@ import (
 // apply applies decided entries to the state machine, and replies to the calls waiting for them.
 func (n *node) apply() {
 	for i := n.kv.Applied() + 1; i <= n.decided; i++ {
+		n.env.Meter.Commands(1)
 		_, reply, err := n.kv.Apply(i, n.log.At(i))
 		if c, ok := n.lead.waiting.Pop(i); ok {
 			n.out.Answer(c, reply, err)

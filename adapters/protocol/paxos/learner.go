@@ -19,6 +19,7 @@ func (n *node) apply() {
 			n.kv.Advance(slot)
 			continue
 		}
+		n.env.Meter.Commands(1)
 		_, reply, err := n.kv.Apply(slot, commandOf(v))
 		if c, ok := n.lead.waiting.Pop(slot); ok {
 			n.out.Answer(c, reply, err)

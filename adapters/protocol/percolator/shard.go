@@ -39,8 +39,12 @@ func (s *shard) Apply(entry []byte, received int) error {
 	if s.leader != nil && s.leader.term != s.node.Log().LeaderTerm() {
 		s.leader = nil
 	}
+	meter := s.node.Env().Meter
+	meter.Commands(len(commands))
 	for _, c := range commands {
+		locked := len(s.store.lockOfKey)
 		r, released := c.apply(s.store, received)
+		meter.Dependencies(len(s.store.lockOfKey) - locked)
 		if s.leader != nil {
 			s.leader.server.applied(r, released)
 		}

@@ -70,6 +70,7 @@ func (n *node) apply() {
 			n.machine.Advance(index)
 			continue
 		}
+		n.env.Meter.Commands(1)
 		reply, err := n.machine.Apply(index, commandOf(e))
 		if c, ok := n.lead.waiting.Pop(index); ok {
 			n.out.Answer(c, reply, err)

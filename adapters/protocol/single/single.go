@@ -238,6 +238,7 @@ func (n *node) apply(err error) error {
 	if err != nil {
 		return fmt.Errorf("write %d commands: %w", len(n.syncing), err)
 	}
+	n.env.Meter.Commands(len(n.syncing))
 	for _, w := range n.syncing {
 		_, reply, err := n.kv.Apply(w.index, w.data)
 		w.call.Complete(reply, err)

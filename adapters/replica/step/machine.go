@@ -49,6 +49,7 @@ type Config struct {
 	ElectionMaxTicks              int           // maximum election timeout; 0 means just under twice the minimum
 	Tick                          time.Duration // duration of a tick; only for reporting times in events
 	Batch                         replica.Batch
+	Meter                         replica.Meter
 }
 
 // Patience returns a random election timeout, in ticks.

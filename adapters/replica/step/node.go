@@ -189,6 +189,7 @@ func (n *node) recoverMachine(machine New) (Machine, error) {
 		ElectionMaxTicks: int(n.env.Timing.ElectionMax / n.tick),
 		Tick:             n.tick,
 		Batch:            n.env.Batch,
+		Meter:            n.env.Meter,
 	})
 	if err != nil {
 		return nil, err

@@ -36,7 +36,7 @@ func cpuTimeOf(trials []*analysis.Summary) string {
 	return text
 }
 
-const modeledNote = "CPU time is modeled: this shows what a pattern of messages costs, and not how fast the code is."
+const modeledNote = "CPU time is modeled: this shows what requests, messages, commands and dependencies cost, and not how fast the code is."
 
 // utilizationOverview shows how unevenly each system loads its modeled nodes.
 func utilizationOverview(systems []*view.System) Table {

@@ -33,7 +33,10 @@ const largestSize = 9
 func goalsOf(c *scorecard.Card, class *view.ScoreFaults) []goal {
 	latency := goal{name: "Latency in 3 regions", result: func(s *view.Score) view.Value { return s.RegionP50 }}
 	capacity := goal{name: fmt.Sprintf("Requests/s on %d nodes", largestSize), moreIsBetter: true,
-		result: func(s *view.Score) view.Value { return s.Size(largestSize).Capacity }}
+		result: func(s *view.Score) view.Value { return s.Size(largestSize).Capacity },
+		ranking: func([]view.Score) func(a, b *view.Score) bool {
+			return func(a, b *view.Score) bool { return a.Size(largestSize).AlwaysAbove(b.Size(largestSize)) }
+		}}
 	if class.Commit {
 		commits := goal{name: "Commits/s, few accounts", moreIsBetter: true,
 			result: func(s *view.Score) view.Value { return s.Contention.FewAccounts }}

@@ -129,10 +129,13 @@ func (k scoreKind) sizes() Table {
 		busiest = append(busiest, scoreColumn{"busiest of " + nodes, func(s *view.Score) view.Value { return s.Size(n).Busiest }})
 	}
 	t := k.table("Capacity for "+k.operation+"s by cluster size, with one modeled CPU per node", slices.Concat(capacity, busiest)...)
-	for i := range k.scores {
-		if clients := k.scores[i].Steps.Capacity.Settings["load.sessions"]; clients != "" {
-			t.note("Capacity: the throughput of " + clients + " closed-loop clients, spread over the nodes. It is a lower bound if no node was saturated.")
-		}
+	if k.firstTrial(scorecard.CapacityStep) != nil {
+		t.note("Capacity: the throughput of closed-loop clients, spread over the nodes. It is a lower bound if they saturated no node. " +
+			"A system is chosen for it only if it would also win with any one modeled cost halved or doubled.")
+	}
+	unmetered, _ := split(k.scores, func(s view.Score) bool { return s.Size(largestSize).Unmetered })
+	if len(unmetered) > 0 {
+		t.note("Applying commands cost nothing for " + humanize.All(titlesOf(unmetered)) + ", so that capacity cannot win.")
 	}
 	if trial := k.firstTrial(scorecard.NodeLoadStep); trial != nil {
 		t.note("Busiest: the CPU utilization of the busiest node at " + k.rate(trial) + ".")

@@ -41,7 +41,7 @@ func contentionOf(r *scorecard.Row) ScoreContention {
 // commitsIn returns the throughput of a step at a fixed rate. It is a lower bound if the system kept up with that rate.
 func commitsIn(r *scorecard.Row, step string) Value {
 	v := stepValue(r, step, metric.Throughput)
-	v.Value = v.CensoredIf(v.Present() && !slices.ContainsFunc(systemOf(r.Steps.ByName()[step].Trials).Trials, fellBehind))
+	v.Value = v.CensoredIf(v.Present() && !slices.ContainsFunc(systemOf(r.Steps.ByName()[step].Trials).Trials, scorecard.FellBehind))
 	return v
 }
 

@@ -1,10 +1,8 @@
 package view
 
-// Margin is the relative difference below which a scorecard does not prefer one value to another. Most of its steps have
-// one trial, and so no confidence interval.
-const Margin = 0.1
+import "nines/analysis/scorecard"
 
-// ClearlyBelow reports whether a is less than b by the [Margin], whatever their confidence intervals allow. It is false
+// ClearlyBelow reports whether a is less than b by the [scorecard.Margin], whatever their confidence intervals allow. It is false
 // for values of fault injections that are too few for an interval.
 func ClearlyBelow(a, b Value) bool {
 	tooFew := func(v Value) bool { return v.Resolution > 0 && !v.HasInterval() && !v.Censored }
@@ -18,5 +16,5 @@ func ClearlyBelow(a, b Value) bool {
 	if b.HasInterval() {
 		least = min(least, b.Lo)
 	}
-	return most < least && a.Estimate*(1+Margin) < b.Estimate
+	return most < least && a.Estimate*(1+scorecard.Margin) < b.Estimate
 }

@@ -19,7 +19,7 @@ func overloadOf(r *scorecard.Row) *ScoreOverload {
 	for _, step := range []string{scorecard.CostStep, scorecard.ReadStep, scorecard.RegionStep, scorecard.RegionReadStep, scorecard.ProposerStep} {
 		s := systemOf(r.Steps.ByName()[step].Trials)
 		good := s.scored(metric.SuccessRatio)
-		if good.Validity.Status == Valid && (s.overloaded() || good.Estimate < 1-Margin) {
+		if good.Validity.Status == Valid && (s.overloaded() || good.Estimate < 1-scorecard.Margin) {
 			return &ScoreOverload{Step: step, Trial: s.Trials[0], Good: good.Estimate}
 		}
 	}

@@ -287,7 +287,7 @@ func cpuUses(s *scenario.Scenario) []use {
 		why:     ", because a modeled node has one CPU",
 		want:    "less than 1, or lower costs",
 	}}
-	for _, field := range []string{"cpu.model", "cpu.per_message", "cpu.per_request", "cpu.per_kib"} {
+	for _, field := range scenario.CPUModelFields() {
 		uses = append(uses, use{field: field, ignored: !modeled, why: why, instead: instead})
 	}
 	return uses

@@ -7,7 +7,7 @@ import (
 )
 
 func cpuCosts(c *scenario.CPU) results.CPUCosts {
-	return results.CPUCosts{PerMessage: c.PerMessage, PerRequest: c.PerRequest, PerKiB: c.PerKiB}
+	return results.CPUCosts{PerMessage: c.PerMessage, PerRequest: c.PerRequest, PerKiB: c.PerKiB, PerCommand: c.PerCommand, PerDependency: c.PerDependency}
 }
 
 // InProcess describes the nodes of a system with these capabilities, if the scenario runs it on [Host].

@@ -163,7 +163,7 @@ func (x *Spec) World(dir string) (host.World, error) {
 	w := host.World{
 		CPULimit: s.CPU.Limit,
 		Nodes:    x.Nodes,
-		Links:    link.Config{Profile: profile, Precise: s.Time == scenario.Real, TCP: s.Transport == results.TCPTransport},
+		Links:    link.Config{Profile: profile, Bandwidth: s.Bandwidth, Precise: s.Time == scenario.Real, TCP: s.Transport == results.TCPTransport},
 		Disk:     d,
 		Timing:   replica.Timing(s.Timing),
 		Batch:    batchOf(s),

@@ -5,6 +5,8 @@ import (
 
 	"nines/analysis/scorecard"
 	"nines/bench/scenario"
+	"nines/cmd/internal/run"
+	"nines/cmd/internal/runner"
 )
 
 // These --set arguments define steps. No constant rate is a round number, so that the requests meet the timers of a
@@ -42,14 +44,8 @@ func (p *scorePlanner) faultlessSteps() []faultlessStep {
 	affordable := full || simulated  // real time would need an idle machine
 	settled := []string{"warmup=3s"} // the counts must not include the messages that follow the start and the preload
 	contended := inRegions(hotKey)
-	sizes := "matrix={nodes: [3, 5, 9]}"
-	modeled := []string{modeledCPU, "warmup=300ms"}
 	if p.Commit {
 		contended = inRegions(hotCounter, contendedRate)
-		sizes = "matrix={nodes: [3, 6, 9]}" // whole shards of three replicas
-	} else {
-		// The keys outnumber the clients, so that commands rarely conflict.
-		modeled = append(modeled, everyNode, "workload.keys=20000", "workload.preload=off")
 	}
 	return []faultlessStep{
 		{name: scorecard.IdleStep, applies: affordable && p.InProcess, defining: []string{idleRate, idleWarmup}},
@@ -63,10 +59,8 @@ func (p *scorePlanner) faultlessSteps() []faultlessStep {
 		{name: scorecard.FewAccountsStep, applies: simulated && p.Commit, defining: inRegions(fewAccounts, contendedRate)},
 		{name: scorecard.ProposerStep, applies: full && p.InProcess && !p.Commit,
 			defining: []string{everyNode, "load.arrivals=poisson", "load.rate=500"}},
-		{name: scorecard.NodeLoadStep, applies: full && simulated, defaults: modeled,
-			defining: []string{sizes, "duration=1s", "load.arrivals=poisson", "load.rate=5000"}},
-		{name: scorecard.CapacityStep, applies: full && simulated, defaults: modeled,
-			defining: []string{sizes, "duration=500ms", "load.arrivals=closed", "load.rate=", "load.sessions=2048"}},
+		p.modeledStep(scorecard.NodeLoadStep, firstClients, "duration=1s", "load.arrivals=poisson", "load.rate=5000"),
+		p.capacityStep(0),
 	}
 }
 
@@ -78,11 +72,15 @@ func (p *scorePlanner) addFaultless() {
 	if !p.InProcess || p.realTime {
 		own = append(own, "time=real")
 	}
+	command := func(step faultlessStep) *run.Command {
+		return p.run("scorecard-cost", slices.Concat(p.recipe.speedSets, step.defaults, own, step.defining))
+	}
 	for _, step := range p.faultlessSteps() {
 		if step.applies {
-			p.addOptional(step.name, p.run("scorecard-cost", slices.Concat(p.recipe.speedSets, step.defaults, own, step.defining)))
+			p.addOptional(step.name, command(step))
 		}
 	}
+	p.capacity = func(round int) (runner.Plan, error) { return command(p.capacityStep(round)).Plan() }
 }
 
 func (p *scorePlanner) setsRealFiles(sets []string) bool {

@@ -23,6 +23,8 @@ type systemPlan struct {
 	Speed *speedPlan    // nil in a quick scorecard, and if another slice measures the speed
 	Quick bool
 
+	capacity func(round int) (runner.Plan, error) // see [scoreRun.addClients]
+
 	// inRealTime returns the plan for a system that cannot run in virtual time. It is nil if the user insists on that.
 	inRealTime func() (systemPlan, error)
 

@@ -148,11 +148,14 @@ func (r *scoreRun) runSteps(ctx context.Context, p systemPlan, output console.Mo
 		return true
 	}
 	output.NoChartFiles = p.Quick // they would take much of the time of a quick scorecard
-	if !r.step(ctx, p, p.Runs[0], output) {
-		return false
-	}
-	for _, step := range p.Runs[1:] {
-		r.step(ctx, p, step, output)
+	for i, step := range p.Runs {
+		completed := r.step(ctx, p, step, output)
+		if i == 0 && !completed {
+			return false
+		}
+		if completed && step.Name == scorecard.CapacityStep {
+			r.addClients(ctx, p, output)
+		}
 	}
 	return true
 }

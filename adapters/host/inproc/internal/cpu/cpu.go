@@ -4,6 +4,9 @@
 // sends cost CPU time too, and go first. What has arrived while the node was sending is then received in one turn, as by
 // a server's event loop, so batches grow with the load. A node without peers is a plain FIFO queue.
 //
+// A replica reports its own work, such as applying commands, after it has done it. That work takes the next turn, so it
+// delays whatever the node sends afterwards, and its responses to clients.
+//
 // Messages and requests wait apart, and each turn takes from both, as a server reads all its connections. In one queue,
 // the acknowledgements for a request would wait for the whole backlog again, and clients would form convoys.
 //
@@ -12,12 +15,13 @@
 // A turn takes at most 64 items from a queue. A queue holds at most 262,144 items. It drops any more, and the summary
 // warns. The retransmissions that nines adds in place of TCP's cost nothing.
 //
-// One node is an M/D/1 queue. With n nodes, costs r per request and m per message, batches of one entry and fsyncs that
-// take no time, the capacity for writes is:
+// One node is an M/D/1 queue. With n nodes, costs r per request, m per message, c per command and d per dependency,
+// batches of one entry and fsyncs that take no time, the capacity for writes is:
 //
-//   - 1 / (r + 2(n-1)m) for Multi-Paxos, whose leader exchanges two messages with each follower.
-//   - n / (r + 6(n-1)m) for EPaxos without conflicts. Each command takes three messages per peer, but all nodes share
-//     that work.
+//   - 1 / (r + 2(n-1)m + c) for Multi-Paxos, whose leader exchanges two messages with each follower. A request that a
+//     follower forwards costs the leader two more messages in place of r.
+//   - n / (r + 6(n-1)m + nc + 8nd) for EPaxos without conflicts. Each command takes three messages per peer, and all
+//     nodes share that work. But each node applies every command, and uses its index of dependencies eight times for that.
 package cpu
 
 import (
@@ -45,6 +49,8 @@ type CPU struct {
 	batch   []job      // the jobs that run; guarded by serving
 
 	mu                 sync.Mutex
+	owed               results.CPUWork // what the replica has reported, and no turn has paid for yet
+	responses          queue           // those that wait for it
 	outbox             queue
 	messages, requests queue // the input
 	turn               turn
@@ -58,11 +64,15 @@ type CPU struct {
 
 // A turn is the work in progress: some of the first jobs of each queue.
 type turn struct {
-	sends, messages, requests int
-	cost, left                float64 // CPU time in nanoseconds
+	responses, sends, messages, requests int
+	work                                 results.CPUWork
+	cost, left                           float64 // CPU time in nanoseconds
 }
 
-func (t *turn) idle() bool { return t.sends+t.messages+t.requests == 0 }
+// own reports whether the turn has the work that the replica has reported, instead of messages and requests.
+func (t *turn) own() bool { return t.responses+t.work.Commands+t.work.Dependencies > 0 }
+
+func (t *turn) idle() bool { return !t.own() && t.sends+t.messages+t.requests == 0 }
 
 // New returns an idle CPU. If loop is nil it uses package time, and its costs must not be free.
 func New(costs results.CPUCosts, loop *eventloop.Loop) *CPU {
@@ -100,6 +110,14 @@ func (c *CPU) add(to *queue, j job) {
 	})
 }
 
+// Charge implements [nines/adapters/replica.Meter].
+func (c *CPU) Charge(commands, dependencies int) {
+	c.change(func() {
+		c.owed.Commands += commands
+		c.owed.Dependencies += dependencies
+	})
+}
+
 // plan sets the timer for the end of the turn. A turn that has had no CPU time yet is chosen again, because a replica acts
 // on its input later in the same instant.
 func (c *CPU) plan() {
@@ -121,12 +139,17 @@ func (c *CPU) nextTurn() (t turn) {
 	if c.sent > 0 {
 		limit = maxTurn
 	}
-	if c.outbox.len() > 0 && (c.sent < maxTurn || !c.hasInput()) {
+	switch t.responses, t.work = c.responses.len(), c.owed; {
+	case t.own():
+	case c.outbox.len() > 0 && (c.sent < maxTurn || !c.hasInput()):
 		t.sends = 1
-	} else {
+		c.outbox.count(&t.work, t.sends)
+	default:
 		t.messages, t.requests = min(limit, c.messages.len()), min(limit, c.requests.len())
+		c.messages.count(&t.work, t.messages)
+		c.requests.count(&t.work, t.requests)
 	}
-	t.cost = c.outbox.costOf(t.sends) + c.messages.costOf(t.messages) + c.requests.costOf(t.requests)
+	t.cost = c.costs.Of(t.work)
 	t.left = t.cost
 	return t
 }
@@ -154,11 +177,17 @@ func (c *CPU) takeTurn() bool {
 	if t.idle() || t.left > roundingError || c.paused {
 		return false
 	}
-	c.batch = c.outbox.take(c.batch[:0], t.sends)
+	c.batch = c.responses.take(c.batch[:0], t.responses)
+	c.batch = c.outbox.take(c.batch, t.sends)
 	c.batch = c.messages.take(c.batch, t.messages)
 	c.batch = c.requests.take(c.batch, t.requests)
-	c.sent++
-	if t.sends == 0 {
+	c.usage.work = c.usage.work.Plus(1, t.work)
+	switch {
+	case t.own():
+		c.owed = c.owed.Plus(-1, t.work)
+	case t.sends > 0:
+		c.sent++
+	default:
 		c.sent = 0
 	}
 	c.turn = turn{}
@@ -217,18 +246,18 @@ func (c *CPU) Resume(resumeTimers func()) {
 }
 
 // Reset ends any pause and discards all work, because the node's process has ended. No job is running when it returns. The
-// result has the functions that serve the requests, which must be called once the replica is closed.
+// result has the functions that serve the requests and send the responses, which must be called once the replica is closed.
 func (c *CPU) Reset() (requests []func()) {
 	c.serving.Lock()
 	defer c.serving.Unlock()
 	c.change(func() {
-		for _, j := range c.requests.take(nil, c.requests.len()) {
+		for _, j := range c.requests.take(c.responses.take(nil, c.responses.len()), c.requests.len()) {
 			if j.serve != nil {
 				requests = append(requests, j.serve)
 			}
 		}
 		c.outbox, c.messages, c.requests, c.turn = queue{}, queue{}, queue{}, turn{}
-		c.sent, c.paused, c.resumed = 0, false, nil
+		c.owed, c.sent, c.paused, c.resumed = results.CPUWork{}, 0, false, nil
 	})
 	return requests
 }

@@ -18,7 +18,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const ms = time.Millisecond
 
-var costs = results.CPUCosts{PerMessage: ms, PerRequest: 10 * ms, PerKiB: 2 * ms}
+var costs = results.CPUCosts{PerMessage: ms, PerRequest: 10 * ms, PerKiB: 2 * ms, PerCommand: 3 * ms, PerDependency: 100 * ms}
 
 // A node records what leaves its CPU, and when.
 type node struct {
@@ -93,8 +93,25 @@ func TestEachInputHasItsCost(t *testing.T) {
 		n.receive("n2", forwarded(true), 1024)
 		n.sleep(time.Second)
 		n.want(t, "got from itself at 0s", "got small at 1ms", "got reminder at 1ms", "got large at 5ms",
-			"request at 15ms", "got false at 25ms", "got true at 25ms")
-		if got, want := n.Usage(), (Usage{Used: 25 * ms, Busy: 25 * ms}); got != want {
+			"request at 15ms", "got false at 16ms", "got true at 16ms")
+		work := results.CPUWork{Messages: 3, Requests: 1, Bytes: 1536}
+		if got, want := n.Usage(), (Usage{Used: 16 * ms, Busy: 16 * ms, Work: work}); got != want {
+			t.Errorf("got %+v, want %+v", got, want)
+		}
+	})
+}
+
+func TestOwnWorkDelaysResponsesAndMessages(t *testing.T) {
+	onBothEngines(t, func(t *testing.T, n *node) {
+		n.port.Respond(func() { n.note("rejected") })
+		n.Charge(2, 0)
+		n.port.Send("n2", "x", 0)
+		n.Charge(0, 1)
+		n.port.Respond(func() { n.note("responded") })
+		n.request("next")
+		n.sleep(time.Second)
+		n.want(t, "rejected at 0s", "responded at 106ms", "sent x at 107ms", "next at 117ms")
+		if got, want := n.Usage().Work, (results.CPUWork{Messages: 1, Requests: 1, Commands: 2, Dependencies: 1}); got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}
 	})
@@ -152,7 +169,7 @@ func TestLowestQuotaSlowsTheWorkInProgress(t *testing.T) {
 		liftHalf()
 		n.sleep(time.Second)
 		n.want(t, "a at 30ms")
-		if got, want := n.Usage(), (Usage{Used: 10 * ms, Busy: 30 * ms, Throttled: 20 * ms}); got != want {
+		if got, want := n.Usage(), (Usage{Used: 10 * ms, Busy: 30 * ms, Throttled: 20 * ms, Work: results.CPUWork{Requests: 1}}); got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}
 	})

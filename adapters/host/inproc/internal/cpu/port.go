@@ -1,7 +1,5 @@
 package cpu
 
-import "time"
-
 // An Endpoint is a node's connection to its links.
 type Endpoint interface {
 	Send(to string, payload any, size int)
@@ -21,7 +19,8 @@ func (c *CPU) Port(node string, e Endpoint) *Port {
 	return &Port{cpu: c, node: node, endpoint: e, send: e.Send}
 }
 
-// A forwardedRequest is a message that carries a client's request to the leader.
+// A forwardedRequest is a message that carries a client's request to the leader. It costs as much as any message, but
+// waits with the requests.
 type forwardedRequest interface{ Forwarded() (resent bool) }
 
 // A redundantMessage is one that an adapter sends only because the links may not retransmit.
@@ -34,8 +33,7 @@ func (p *Port) Send(to string, payload any, size int) {
 		p.endpoint.Send(to, payload, size)
 		return
 	}
-	cost := p.messageCost(payload, size, c.costs.PerMessage)
-	c.add(&c.outbox, job{cost: cost, pass: p.send, peer: to, payload: payload, size: size})
+	c.add(&c.outbox, job{free: isFree(payload), pass: p.send, peer: to, payload: payload, size: size})
 }
 
 // Handle sets the handler, which gets each message once the CPU has got to it.
@@ -47,11 +45,11 @@ func (p *Port) Handle(fn func(from string, payload any)) {
 			fn(from, payload)
 			return
 		}
-		to, fixed := &c.messages, c.costs.PerMessage
+		to := &c.messages
 		if _, ok := payload.(forwardedRequest); ok {
-			to, fixed = &c.requests, c.costs.PerRequest
+			to = &c.requests
 		}
-		c.add(to, job{cost: p.messageCost(payload, size, fixed), pass: handle, peer: from, payload: payload})
+		c.add(to, job{free: isFree(payload), pass: handle, peer: from, payload: payload, size: size})
 	})
 }
 
@@ -61,23 +59,31 @@ func (p *Port) QueuesRequests() bool { return p.cpu.queues() }
 // QueueRequest calls serve once the CPU has got to a client's request.
 func (p *Port) QueueRequest(size int, serve func()) {
 	c := p.cpu
-	c.add(&c.requests, job{cost: p.cost(size, c.costs.PerRequest), serve: serve})
+	c.add(&c.requests, job{serve: serve, size: size})
 }
 
-// messageCost is 0 for the retransmissions of nines and its adapters. A server leaves those to TCP, which does not repeat
-// what a busy receiver has yet to read. They would amplify an overload that the protocol does not.
-func (p *Port) messageCost(payload any, size int, fixed time.Duration) float64 {
+// Respond calls send once the CPU has done the work that the replica has reported so far. The cost of the request has
+// paid for the response itself.
+func (p *Port) Respond(send func()) {
+	c := p.cpu
+	c.mu.Lock()
+	owes := c.costs.Of(c.owed) > 0
+	c.mu.Unlock()
+	if !owes {
+		send()
+		return
+	}
+	c.add(&c.responses, job{serve: send})
+}
+
+// isFree reports whether a message is a retransmission of nines or its adapters. A server leaves those to TCP, which does
+// not repeat what a busy receiver has yet to read. They would amplify an overload that the protocol does not.
+func isFree(payload any) bool {
 	switch m := payload.(type) {
 	case redundantMessage:
-		return 0
+		return true
 	case forwardedRequest:
-		if m.Forwarded() {
-			return 0
-		}
+		return m.Forwarded()
 	}
-	return p.cost(size, fixed)
-}
-
-func (p *Port) cost(size int, fixed time.Duration) float64 {
-	return float64(fixed) + float64(p.cpu.costs.PerKiB)*float64(size)/1024
+	return false
 }

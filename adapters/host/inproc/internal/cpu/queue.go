@@ -1,12 +1,14 @@
 package cpu
 
+import "nines/results"
+
 // maxWaiting limits the jobs in one queue. More are dropped, as by a full socket buffer.
 const maxWaiting = 1 << 18
 
-// A job is a request, or a message to send or receive.
+// A job is a client's request or its response, or a message to send or receive.
 type job struct {
-	cost  float64 // CPU time in nanoseconds
-	serve func()  // for a request from a client of this node; otherwise nil
+	free  bool
+	serve func() // for a client of this node; otherwise nil
 
 	pass    func(peer string, payload any, size int) // sends or handles the message
 	peer    string
@@ -39,12 +41,20 @@ func (q *queue) push(j job) bool {
 	return true
 }
 
-// costOf returns the cost of the first n jobs.
-func (q *queue) costOf(n int) (cost float64) {
+// count adds the first n jobs to some work.
+func (q *queue) count(work *results.CPUWork, n int) {
 	for i := range n {
-		cost += q.jobs[q.head+i].cost
+		j := &q.jobs[q.head+i]
+		switch {
+		case j.free:
+			continue
+		case j.serve != nil:
+			work.Requests++
+		default:
+			work.Messages++
+		}
+		work.Bytes += j.size
 	}
-	return cost
 }
 
 // take removes the first n jobs, and appends them to a slice.

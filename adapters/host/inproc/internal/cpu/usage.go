@@ -1,13 +1,18 @@
 package cpu
 
-import "time"
+import (
+	"time"
+
+	"nines/results"
+)
 
 // Usage is the work of a CPU since it was created.
 type Usage struct {
-	Used      time.Duration // CPU time
-	Busy      time.Duration // how long the work took, which is longer under a quota
-	Throttled time.Duration // the time that quotas have added to the work
-	Dropped   uint64        // messages and requests that found their queue full
+	Used      time.Duration   // CPU time
+	Busy      time.Duration   // how long the work took, which is longer under a quota
+	Throttled time.Duration   // the time that quotas have added to the work
+	Dropped   uint64          // messages and requests that found their queue full
+	Work      results.CPUWork // of the turns that have ended
 }
 
 type usage struct {
@@ -15,6 +20,7 @@ type usage struct {
 	used, throttled float64       // in nanoseconds
 	busy            time.Duration
 	dropped         uint64
+	work            results.CPUWork
 }
 
 // Usage returns the work so far. It changes nothing, so reading it cannot affect a history.
@@ -22,7 +28,7 @@ func (c *CPU) Usage() Usage {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	u, _ := c.progress()
-	return Usage{Used: time.Duration(u.used), Busy: u.busy, Throttled: time.Duration(u.throttled), Dropped: u.dropped}
+	return Usage{Used: time.Duration(u.used), Busy: u.busy, Throttled: time.Duration(u.throttled), Dropped: u.dropped, Work: u.work}
 }
 
 // progress returns the usage until now, and the CPU time that the turn has got since it was last accounted for.
