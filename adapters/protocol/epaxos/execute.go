@@ -99,7 +99,9 @@ func (n *node) visit(in *instance) reach {
 	if !pushed {
 		return result
 	}
-	n.env.Meter.Dependencies(len(in.command.meets))
+	if !in.deps.noop() {
+		n.env.Meter.Dependencies(len(in.command.meets))
+	}
 	for r, last := range in.deps {
 		if last > n.rows[r].complete { // an unknown command may conflict
 			return reach{blocked: n.rows[r].gap(last)}
