@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"math"
 	"path/filepath"
 	"testing"
 
@@ -9,7 +8,7 @@ import (
 	"nines/internal/testenv"
 )
 
-// Over these links, the first 2,048 clients get about 6,000 responses per second, which leave every node idle for some time.
+// Over these links, the first 2,048 clients get at most 8,200 responses per second. The leader can serve more.
 func TestScorecardAddsClientsUntilANodeIsSaturated(t *testing.T) {
 	testenv.Slow(t)
 	t.Parallel()
@@ -17,7 +16,7 @@ func TestScorecardAddsClientsUntilANodeIsSaturated(t *testing.T) {
 	args := []string{"scorecard", "--systems", "paxos", "--time-limit", "1s", "--out", dir}
 	for _, set := range []string{
 		"links=150ms", "load.deadline=2s", "faults[0].episodes=1", "repeat=1", "duration=1s", "warmup=1s",
-		"cpu={per_command: 100us, per_message: 1us}",
+		"cpu={per_request: 120us, per_message: 25us, per_command: 12us}",
 	} {
 		args = append(args, "--set", set)
 	}
@@ -27,8 +26,10 @@ func TestScorecardAddsClientsUntilANodeIsSaturated(t *testing.T) {
 		t.Fatalf("%v: %s%s", err, errs, out)
 	}
 	for _, size := range card.Rows[0].Sizes {
-		if got := size.Capacity; got.Value == nil || got.AtLeast || math.Abs(*got.Value/1e4-1) > scorecard.Margin {
-			t.Errorf("on %d nodes the capacity is %s (a lower bound: %v), want 1/per_command", size.Nodes, describeValue(got), got.AtLeast)
+		own := 1 / float64(size.Nodes) // the other requests are forwarded; the batches of entries cost a little more
+		most := 1e6 / (own*120 + (1-own)*2*25 + 12)
+		if got := size.Capacity; got.Value == nil || got.AtLeast || *got.Value < 0.8*most || *got.Value > 1.05*most {
+			t.Errorf("on %d nodes the capacity is %s (a lower bound: %v), want nearly %.0f", size.Nodes, describeValue(got), got.AtLeast, most)
 		}
 	}
 }

@@ -2,7 +2,9 @@ package scorecard
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -11,20 +13,16 @@ import (
 	"nines/cmd/internal/console"
 )
 
-// The step capacity runs at most three times. Each round has four times the clients of the one before.
+// The step capacity begins with so many clients, and is repeated at most so often.
 const (
-	capacityRounds = 3
-	firstClients   = 2048
+	firstClients  = 2048
+	furtherRounds = 2
 )
 
-// capacityStep returns a round of the step capacity, counted from 0.
-func (p *scorePlanner) capacityStep(round int) faultlessStep {
-	clients := firstClients << (2 * round)
-	longer := time.Duration(1 << round) // the requests of more clients take longer
-	step := p.modeledStep(scorecard.CapacityStep, clients, "load.arrivals=closed", "load.rate=", fmt.Sprint("load.sessions=", clients),
-		fmt.Sprint("duration=", longer*500*time.Millisecond))
-	step.defaults = append(step.defaults, fmt.Sprint("warmup=", longer*300*time.Millisecond))
-	return step
+// capacityStep returns the step capacity with that many clients.
+func (p *scorePlanner) capacityStep(clients int, duration time.Duration) faultlessStep {
+	return p.modeledStep(scorecard.CapacityStep, clients,
+		"load.arrivals=closed", "load.rate=", fmt.Sprint("load.sessions=", clients), fmt.Sprint("duration=", duration))
 }
 
 // modeledStep returns a step with modeled CPU time on several sizes of clusters.
@@ -42,26 +40,45 @@ func (p *scorePlanner) modeledStep(name string, clients int, defining ...string)
 	return step
 }
 
-// addClients runs the step capacity again with more clients, until they saturate a node. Otherwise its result would be
-// only the number of clients divided by the latency.
-func (r *scoreRun) addClients(ctx context.Context, p systemPlan, output console.Mode) {
-	dir := filepath.Join(r.dir, p.System, scorecard.CapacityStep)
-	for round := 1; round < capacityRounds && !r.stopped(ctx); round++ {
-		_, capacity, err := openStep(ctx, dir)
-		if !r.completed(p.System, err) {
-			return
+// repeatCapacity replaces the step capacity by further rounds, as long as [scorecard.NextRound] asks for them. An earlier
+// round stays in its place until the next has ended.
+func (r *scoreRun) repeatCapacity(ctx context.Context, p systemPlan, output console.Mode) error {
+	dirOf := func(step string) string { return filepath.Join(r.dir, p.System, step) }
+	_, nodeLoad, err1 := openStep(ctx, dirOf(scorecard.NodeLoadStep))
+	_, earlier, err2 := openStep(ctx, dirOf(scorecard.CapacityStep))
+	if err := errors.Join(err1, err2); err != nil {
+		return err
+	}
+	const nextStep = scorecard.CapacityStep + "-next"
+	clients := firstClients
+	for range furtherRounds {
+		next, isUseful := scorecard.NextRound(earlier, nodeLoad)
+		if !isUseful {
+			break
 		}
-		_, nodeLoad, err := openStep(ctx, filepath.Join(r.dir, p.System, scorecard.NodeLoadStep))
-		if !r.completed(p.System, err) || !scorecard.NeedsMoreClients(capacity, nodeLoad) {
-			return
-		}
-		plan, err := p.capacity(round)
-		if err == nil {
-			err = setAside(ctx, dir)
+		clients *= next.Growth
+		plan, err := p.capacity(clients, next)
+		if err := errors.Join(err, os.RemoveAll(dirOf(nextStep))); err != nil {
+			return err
 		}
 		// One trial at a time, because the memory was divided for fewer clients.
-		if !r.completed(p.System, err) || !r.step(ctx, p, plannedStep{Name: scorecard.CapacityStep, Plan: plan, Jobs: 1}, output) {
-			return
+		if !r.step(ctx, p, plannedStep{Name: nextStep, Plan: plan, Jobs: 1}, output) {
+			break
 		}
+		_, later, err := openStep(ctx, dirOf(nextStep))
+		if err != nil {
+			return err
+		}
+		if next.Growth > 1 && scorecard.Collapsed(earlier, later) {
+			return setAside(ctx, dirOf(nextStep))
+		}
+		if err := setAside(ctx, dirOf(scorecard.CapacityStep)); err != nil {
+			return err
+		}
+		if err := os.Rename(dirOf(nextStep), dirOf(scorecard.CapacityStep)); err != nil {
+			return err
+		}
+		earlier = later
 	}
+	return nil
 }

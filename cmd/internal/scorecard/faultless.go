@@ -1,7 +1,9 @@
 package scorecard
 
 import (
+	"fmt"
 	"slices"
+	"time"
 
 	"nines/analysis/scorecard"
 	"nines/bench/scenario"
@@ -60,7 +62,7 @@ func (p *scorePlanner) faultlessSteps() []faultlessStep {
 		{name: scorecard.ProposerStep, applies: full && p.InProcess && !p.Commit,
 			defining: []string{everyNode, "load.arrivals=poisson", "load.rate=500"}},
 		p.modeledStep(scorecard.NodeLoadStep, firstClients, "duration=1s", "load.arrivals=poisson", "load.rate=5000"),
-		p.capacityStep(0),
+		p.capacityStep(firstClients, 500*time.Millisecond),
 	}
 }
 
@@ -80,7 +82,11 @@ func (p *scorePlanner) addFaultless() {
 			p.addOptional(step.name, command(step))
 		}
 	}
-	p.capacity = func(round int) (runner.Plan, error) { return command(p.capacityStep(round)).Plan() }
+	p.capacity = func(clients int, round scorecard.Round) (runner.Plan, error) {
+		step := p.capacityStep(clients, round.Duration)
+		step.defining = append(step.defining, fmt.Sprint("warmup=", round.Warmup))
+		return command(step).Plan()
+	}
 }
 
 func (p *scorePlanner) setsRealFiles(sets []string) bool {

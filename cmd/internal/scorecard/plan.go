@@ -23,7 +23,7 @@ type systemPlan struct {
 	Speed *speedPlan    // nil in a quick scorecard, and if another slice measures the speed
 	Quick bool
 
-	capacity func(round int) (runner.Plan, error) // see [scoreRun.addClients]
+	capacity func(clients int, round scorecard.Round) (runner.Plan, error) // see [scoreRun.repeatCapacity]
 
 	// inRealTime returns the plan for a system that cannot run in virtual time. It is nil if the user insists on that.
 	inRealTime func() (systemPlan, error)

@@ -154,7 +154,7 @@ func (r *scoreRun) runSteps(ctx context.Context, p systemPlan, output console.Mo
 			return false
 		}
 		if completed && step.Name == scorecard.CapacityStep {
-			r.addClients(ctx, p, output)
+			r.completed(p.System, r.repeatCapacity(ctx, p, output))
 		}
 	}
 	return true
