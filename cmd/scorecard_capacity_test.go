@@ -15,7 +15,7 @@ func TestScorecardAddsClientsUntilANodeIsSaturated(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "out")
 	args := []string{"scorecard", "--systems", "paxos", "--time-limit", "1s", "--out", dir}
 	for _, set := range []string{
-		"links=150ms", "load.deadline=2s", "faults[0].episodes=1", "repeat=1", "duration=1s", "warmup=1s",
+		"links=150ms", "load.deadline=2s", "faults[0].episodes=1", "repeat=1", "duration=1s", "warmup=1s", "workload.preload=off",
 		"cpu={per_request: 120us, per_message: 25us, per_command: 12us}",
 	} {
 		args = append(args, "--set", set)
