@@ -11,8 +11,6 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"gonum.org/v1/gonum/mat"
-
 	"nines/analysis/stored"
 	"nines/results"
 )
@@ -49,10 +47,7 @@ func measureProtocols() error {
 	if err != nil {
 		return err
 	}
-	generator, perCommand, perDependency, err := fit(fitted)
-	if err != nil {
-		return err
-	}
+	generator, perCommand, perDependency := fit(fitted)
 	fmt.Printf("per_command: %v\nper_dependency: %v\n\n", time.Duration(perCommand), time.Duration(perDependency))
 	fmt.Printf("CPU time per operation in µs, of which %.1f are for the load generator and the sessions:\n", generator/1e3)
 	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', tabwriter.AlignRight)
@@ -65,18 +60,23 @@ func measureProtocols() error {
 	return table.Flush()
 }
 
-// fit returns the costs in nanoseconds that minimize the squares of the relative errors.
-func fit(runs []*protocolRun) (generator, perCommand, perDependency float64, err error) {
-	work := mat.NewDense(len(runs), 3, nil)
-	for i, r := range runs {
-		cpu := r.medianCPU()
-		work.SetRow(i, []float64{1 / cpu, r.commands / cpu, r.dependencies / cpu})
+// fit returns the costs in nanoseconds. Without dependencies, further nodes add only commands. What those do not
+// explain is the cost of the dependencies.
+func fit(runs []*protocolRun) (generator, perCommand, perDependency float64) {
+	mean := func(of func(*protocolRun) bool) (cpu, commands, dependencies float64) {
+		some := slices.DeleteFunc(slices.Clone(runs), func(r *protocolRun) bool { return !of(r) })
+		n := float64(len(some))
+		for _, r := range some {
+			cpu, commands, dependencies = cpu+r.medianCPU()/n, commands+r.commands/n, dependencies+r.dependencies/n
+		}
+		return cpu, commands, dependencies
 	}
-	var costs mat.VecDense
-	if err := costs.SolveVec(work, mat.NewVecDense(len(runs), slices.Repeat([]float64{1}, len(runs)))); err != nil {
-		return 0, 0, 0, err
-	}
-	return costs.AtVec(0), costs.AtVec(1), costs.AtVec(2), nil
+	small, few, _ := mean(func(r *protocolRun) bool { return r.dependencies == 0 && r.nodes == 3 })
+	large, many, _ := mean(func(r *protocolRun) bool { return r.dependencies == 0 && r.nodes == 9 })
+	perCommand = (large - small) / (many - few)
+	generator = small - few*perCommand
+	cpu, commands, dependencies := mean(func(r *protocolRun) bool { return r.dependencies > 0 })
+	return generator, perCommand, (cpu - generator - commands*perCommand) / dependencies
 }
 
 // runProtocols saturates the systems in real time, and then counts their work in virtual time.
