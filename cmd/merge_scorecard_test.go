@@ -88,3 +88,15 @@ func TestSlicesOfAScorecardDoNotShareSSHHosts(t *testing.T) {
 		t.Errorf("want the hosts as the reason: %s", errs)
 	}
 }
+
+// No scheduled fault shows this bug. The other slice has the steps in real time.
+func TestScorecardFindsAPlantedBug(t *testing.T) {
+	testenv.Slow(t)
+	t.Parallel()
+	root, merged := t.TempDir(), t.TempDir()
+	command := strings.Fields("scorecard --systems broken-commit --set faults[0].episodes=1 --set faults[0].for=4s")
+	exitsWith(t, exit.Violation, sliceOf(command, root, 2, 2)...)
+	if printed := mergeUnchanged(t, exit.Violation, root, merged); !strings.Contains(printed, "The search of broken-commit has a finding") {
+		t.Errorf("want the finding in: %s", printed)
+	}
+}

@@ -110,6 +110,12 @@ func systemRow(s *scorecard.Row) (r csvRow) {
 	r.addValue("conflicts_p50_ms", s.ConflictP50)
 	r.addValue("conflicts_p99_ms", s.ConflictP99)
 	r.add("overloaded_in", s.OverloadedIn)
+	trials, findings := "", ""
+	if e := s.Exploration; e != nil {
+		trials, findings = strconv.Itoa(e.Trials), strconv.Itoa(len(e.Findings))
+	}
+	r.add("explore_trials", trials)
+	r.add("explore_findings", findings)
 	return r
 }
 

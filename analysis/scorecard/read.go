@@ -41,10 +41,10 @@ func (c *Card) Lacks() string {
 		for _, name := range r.Planned {
 			step := r.Steps.ByName()[name]
 			elsewhere := !c.Slice.IsZero() && r.Split[name].Slice != c.Slice.Index
-			if step == nil || len(step.Trials) > 0 || elsewhere {
+			if !r.LacksResults(name) || elsewhere {
 				continue
 			}
-			if steps = append(steps, name); step.Gaps != "" {
+			if steps = append(steps, name); step != nil && step.Gaps != "" {
 				sentences = append(sentences, fmt.Sprintf("In %s/%s, %s.", r.System, name, step.Gaps))
 			}
 		}

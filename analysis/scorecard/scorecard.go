@@ -128,6 +128,8 @@ type Row struct {
 	Expected        bool             `json:"violation_expected,omitempty"` // the protocol is known to be unsafe under that fault
 	OverloadedIn    string           `json:"overloaded_in,omitempty"`      // the step whose ordinary load it did not carry
 
+	Exploration *Exploration `json:"explore,omitempty"` // nil until [ExploreStep] has begun
+
 	IdleMessages  Value `json:"idle_messages_per_s,omitzero"`
 	IdleSyncs     Value `json:"idle_fsyncs_per_s,omitzero"`
 	WriteMessages Value `json:"messages_per_further_write,omitzero"`
@@ -160,6 +162,31 @@ type Row struct {
 
 // Plans reports whether a step is meant to run for the system.
 func (r *Row) Plans(step string) bool { return slices.Contains(r.Planned, step) }
+
+// LacksResults reports whether a step has not ended, or has lost its results. The steps must have been read.
+func (r *Row) LacksResults(step string) bool {
+	if step == ExploreStep {
+		return r.Exploration == nil || !r.Exploration.Ended
+	}
+	s := r.Steps.ByName()[step]
+	return s != nil && len(s.Trials) == 0
+}
+
+// An Exploration is the result of a search for bugs.
+type Exploration struct {
+	Command    []string  `json:"command"`
+	Trials     int       `json:"trials"`
+	Ended      bool      `json:"ended"`
+	Conclusive bool      `json:"conclusive"` // most trials reached a verdict
+	Findings   []Finding `json:"findings,omitempty"`
+}
+
+// A Finding is a broken guarantee, or else a failure of a node or of the recovery.
+type Finding struct {
+	Title  string `json:"title"`
+	Safety bool   `json:"safety"`
+	Dir    string `json:"dir"` // below that of the step
+}
 
 // A Fault is a system's cell in the table of faults.
 type Fault struct {

@@ -23,6 +23,7 @@ const (
 	ProposerStep     = "all-nodes"
 	NodeLoadStep     = "node-load"
 	CapacityStep     = "capacity"
+	ExploreStep      = "explore" // the directory of a search for bugs, which is not among the [Steps]
 	SearchStep       = "saturate"
 	LoadStep         = "half-load"
 	StuckStep        = "stuck" // the attempt in virtual time of a system that cannot run in it

@@ -53,6 +53,13 @@ func (s *Symptom) Explanation() string {
 // OnlySafety is the reason why a liveness symptom is no finding in a search for safety violations.
 const OnlySafety = "only safety was asked for"
 
+// IsIgnoredFailure reports whether a search for safety violations saw a node fail, or a cluster that did not recover
+// after healing. The other symptoms that it ignores are those of a system that is only slow or blocked by a fault.
+func (s *Symptom) IsIgnoredFailure() bool {
+	kind := strings.TrimPrefix(s.Kind, "allowed-")
+	return s.Allowed == OnlySafety && kind != noProgress && kind != noConvergence
+}
+
 // An Outcome is the result of one trial.
 type Outcome struct {
 	Symptoms []Symptom

@@ -46,7 +46,7 @@ func NewScorecard(c *scorecard.Card, scores []view.Score) *Scorecard {
 				nonEmpty(k.year(), k.redundancy(), k.contention(), k.latency(), k.cost(), k.sizes(), k.speed()), k.titled(k.rounds(c)))
 		}
 	}
-	s.Details = append(s.Details, nonEmpty(scoredSystems(scores))...)
+	s.Details = append(s.Details, nonEmpty(searches(scores), scoredSystems(scores))...)
 	for i := range scores {
 		switch score := &scores[i]; {
 		case score.ViolationExpected():
@@ -54,6 +54,8 @@ func NewScorecard(c *scorecard.Card, scores []view.Score) *Scorecard {
 		case len(score.Violations) > 0:
 			s.Failures = append(s.Failures, scoreViolation(score))
 		}
+		failures, warnings := searchFindings(&scores[i])
+		s.Failures, s.Verdicts = append(s.Failures, failures...), append(s.Verdicts, warnings...)
 		if o := scores[i].Overload; o != nil {
 			s.Verdicts = append(s.Verdicts, notCarried(scores[i].Name, o))
 		}

@@ -26,7 +26,7 @@ func choices(c *scorecard.Card, scores []view.Score) (all []Table) {
 			}
 			t.define(fmt.Sprintf("Each chosen system beats all the others significantly, or by %.0f%% if a value has no confidence interval. "+
 				"The result is their worst. A goal is left out if it has no such difference, or if a bound could reverse it. "+
-				"A system is left out if it did not pass, or cannot carry the ordinary load.", 100*scorecard.Margin))
+				"A system is left out if it did not pass, has a finding, or cannot carry the ordinary load.", 100*scorecard.Margin))
 			all = append(all, t)
 		}
 	}

@@ -76,13 +76,14 @@ func passedSystems(scores []view.Score) []Message {
 		}
 		return all
 	}
+	who := "All systems but " + humanize.All(names(others))
 	switch {
 	case len(passed) == 0:
 		return nil
 	case len(passed) <= max(len(others), 2):
-		return labelled("Consistency", humanize.All(names(passed))+" passed.")
+		who = humanize.All(names(passed))
 	case len(others) == 0:
-		return labelled("Consistency", fmt.Sprintf("All %d systems passed.", len(passed)))
+		who = fmt.Sprintf("All %d systems", len(passed))
 	}
-	return labelled("Consistency", "All systems but "+humanize.All(names(others))+" passed.")
+	return labelled("Consistency", who+" passed. "+searchExtent(passed))
 }

@@ -106,7 +106,7 @@ func (k scoreKind) yearDifferences() (notes []string) {
 		}
 		var better []string
 		for _, other := range class {
-			if other.Violations == nil && less[s.Faults](other.Steps.Year, s.Steps.Year) {
+			if other.Verdict != analysis.VerdictIllegal && less[s.Faults](other.Steps.Year, s.Steps.Year) {
 				better = append(better, other.Name)
 			}
 		}

@@ -35,7 +35,8 @@ type Score struct {
 	Faults                    *ScoreFaults // the table of its class; nil if its faults did not run
 	Verdict                   analysis.Verdict
 	Violations                []*analysis.Summary
-	Overload                  *ScoreOverload // nil if it carries the ordinary load
+	Exploration               *scorecard.Exploration // nil if it was not searched for bugs
+	Overload                  *ScoreOverload         // nil if it carries the ordinary load
 
 	MessageCost, SyncCost  ScoreCost
 	ReadP50, RegionReadP50 Value
@@ -100,6 +101,7 @@ func scoreOf(r *scorecard.Row) Score {
 		AllNodesP99:     in(scorecard.ProposerStep, metric.ResponseP99),
 		AllNodesGood:    in(scorecard.ProposerStep, metric.SuccessRatio),
 		Overload:        overloadOf(r),
+		Exploration:     r.Exploration,
 		skipped:         skippedSteps(r),
 		Crash:           faults.scoredUnder(scorecard.Crash, downtime),
 		Partition:       faults.scoredUnder(scorecard.Partition, downtime),
@@ -145,11 +147,34 @@ func scoreOf(r *scorecard.Row) Score {
 	if len(faults.Trials) == 0 && s.Verdict == analysis.VerdictOK { // their slice is missing, and a healthy cluster shows too little
 		s.Verdict = analysis.VerdictNA
 	}
+	switch {
+	case s.foundUnsafe():
+		s.Verdict = analysis.VerdictIllegal
+	case s.Verdict != analysis.VerdictOK || !r.Plans(scorecard.ExploreStep):
+	case r.LacksResults(scorecard.ExploreStep):
+		s.Verdict = analysis.VerdictNA
+	case !s.Exploration.Conclusive:
+		s.Verdict = analysis.VerdictUnknown
+	}
 	return s
 }
 
+// Findings returns what the search for bugs has found.
+func (s *Score) Findings() []scorecard.Finding {
+	if s.Exploration == nil {
+		return nil
+	}
+	return s.Exploration.Findings
+}
+
+func (s *Score) foundUnsafe() bool {
+	return slices.ContainsFunc(s.Findings(), func(f scorecard.Finding) bool { return f.Safety })
+}
+
 // Choosable reports whether the scorecard may advise the system for some goal.
-func (s *Score) Choosable() bool { return s.Verdict == analysis.VerdictOK && s.Overload == nil }
+func (s *Score) Choosable() bool {
+	return s.Verdict == analysis.VerdictOK && s.Overload == nil && s.Findings() == nil
+}
 
 // Replicated reports whether the system, or each of its shards, has several nodes.
 func (s *Score) Replicated() bool {
@@ -268,7 +293,7 @@ func (s *Score) Incomplete() bool {
 // its protocol is known: a synchronous protocol assumes that the network does not partition.
 func (s *Score) ViolationExpected() bool {
 	wasCutOff := func(n analysis.NodeRoles) bool { return len(n.Cut) > 0 }
-	return len(s.Violations) > 0 && !slices.ContainsFunc(s.Violations, func(t *analysis.Summary) bool {
+	return len(s.Violations) > 0 && !s.foundUnsafe() && !slices.ContainsFunc(s.Violations, func(t *analysis.Summary) bool {
 		return !t.Facts.Guarantees.Design.Synchronous || !slices.ContainsFunc(t.Roles, wasCutOff)
 	})
 }

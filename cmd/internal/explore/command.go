@@ -80,7 +80,7 @@ func (*Command) Help() string {
 func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.Outside) error {
 	o := thresholdreport.Options{Command: "nines explore", JUnit: c.JUnit, Out: c.Out, Quiet: c.Quiet, DryRun: c.DryRun}
 	return thresholdreport.Run(ctx, t.Err, o, func(checks *thresholdreport.Checks) error {
-		r, err := exit.InterruptibleValue(ctx, func() (Request, error) { return c.request(redact.FromContext(ctx), outside) })
+		r, err := exit.InterruptibleValue(ctx, func() (Request, error) { return c.Request(redact.FromContext(ctx), outside) })
 		if err != nil {
 			return err
 		}
@@ -89,7 +89,8 @@ func (c *Command) Run(ctx context.Context, t console.Terminal, outside assembly.
 	})
 }
 
-func (c *Command) request(secrets *redact.Secrets, outside assembly.Outside) (r Request, err error) {
+// Request reads the flags.
+func (c *Command) Request(secrets *redact.Secrets, outside assembly.Outside) (r Request, err error) {
 	r = Request{Resume: c.Resume, Out: c.Out, Jobs: c.Jobs, Quiet: c.Quiet, JSON: c.JSON, DryRun: c.DryRun, Outside: outside}
 	if err := c.parseTimes(&r); err != nil {
 		return r, exit.BadInput(err)

@@ -38,7 +38,7 @@ type Request struct {
 	More   time.Duration
 
 	Slice   results.Slice
-	Command []string // the command line of the whole search, which a slice records
+	Command []string // the command line of the whole search
 
 	Out                 string
 	Jobs                runner.Jobs

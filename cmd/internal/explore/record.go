@@ -43,11 +43,11 @@ type record struct {
 	Scenario string           `json:"scenario"`
 	Settings
 	Searches []explore.State `json:"searches"` // one for each system
+	Command  []string        `json:"command,omitempty"`
 
 	// Only slices and merged searches have the other fields.
-	Slice   results.Slice         `json:"slice,omitzero"`
-	Command []string              `json:"command,omitempty"`
-	Slices  []results.SliceRecord `json:"slices,omitempty"` // a slice has only its own
+	Slice  results.Slice         `json:"slice,omitzero"`
+	Slices []results.SliceRecord `json:"slices,omitempty"` // a slice has only its own
 	// Started and Workdir say when and in which working directory a slice was started.
 	Started time.Time `json:"started,omitzero"`
 	Workdir string    `json:"workdir,omitempty"`
@@ -60,7 +60,7 @@ type record struct {
 func newRecord(request Request) (*record, error) {
 	s := request.Scenario
 	text, err := s.YAML()
-	r := &record{Schema: results.Schema, Versions: results.BuildVersions(), Scenario: string(text), Settings: request.Settings}
+	r := &record{Schema: results.Schema, Versions: results.BuildVersions(), Scenario: string(text), Settings: request.Settings, Command: request.Command}
 	if slice := request.Slice; !slice.IsZero() {
 		r.Slice, r.Command, r.Slices = slice, slice.Command(request.Command), []results.SliceRecord{{Slice: slice}}
 		r.Started = time.Now()

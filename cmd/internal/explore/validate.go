@@ -16,7 +16,7 @@ func (c *Command) Validate(ctx context.Context, t console.Terminal, outside asse
 	if err := dry.Run(ctx, t, outside); err != nil {
 		return nil, err
 	}
-	r, err := exit.InterruptibleValue(ctx, func() (Request, error) { return c.request(redact.FromContext(ctx), outside) })
+	r, err := exit.InterruptibleValue(ctx, func() (Request, error) { return c.Request(redact.FromContext(ctx), outside) })
 	if err != nil {
 		return nil, err
 	}

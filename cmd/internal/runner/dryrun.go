@@ -46,6 +46,8 @@ func newDryRun(cluster *results.KubernetesTarget, runs []Pending, existing podGr
 		s.Warnings = assembly.Warnings(r.Scenario)
 		if s.search {
 			s.outline = strings.Join(SearchOutline(r.Scenario, *r.Search), "\n")
+		} else if r.Exploration != nil {
+			s.search, s.outline = true, r.Exploration.Outline
 		} else if r.resumed != nil {
 			s.outline += fmt.Sprintf("\n%s left in %s", humanize.Count(len(r.Trials), "trial"), r.resumed.Dir())
 		} else if !r.slice.IsZero() {

@@ -72,6 +72,8 @@ func sumDurations(runs []Pending, ofTrials func(Pending) time.Duration) (total t
 		switch {
 		case r.Search != nil:
 			total += time.Duration(len(r.Scenario.Systems)) * r.Search.TimeLimit
+		case r.Exploration != nil:
+			total += r.Exploration.Takes
 		case len(r.Trials) > 0:
 			total += ofTrials(r)
 		}

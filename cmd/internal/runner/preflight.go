@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"nines/bench/run/assembly"
 	"nines/bench/scenario"
@@ -34,13 +35,20 @@ func NoteIgnoredVariables(d *console.Display, trials []assembly.Trial) {
 
 // A Pending run is what remains to be done of one scenario.
 type Pending struct {
-	Scenario *scenario.Scenario
-	Trials   []assembly.Trial
-	resumed  *results.Run    // nil for a new run
-	Search   *results.Search // set for a saturation search, in which each element of trials is a template for many trials
-	Warnings []string        // see [Plan.Warnings]
-	Jobs     Jobs            // for the estimate of its duration
-	slice    results.Slice
+	Scenario    *scenario.Scenario
+	Trials      []assembly.Trial
+	resumed     *results.Run    // nil for a new run
+	Search      *results.Search // set for a saturation search, in which each element of trials is a template for many trials
+	Warnings    []string        // see [Plan.Warnings]
+	Jobs        Jobs            // for the estimate of its duration
+	Exploration *Exploration    // set for a search for bugs, whose trials are also templates
+	slice       results.Slice
+}
+
+// An Exploration describes a search for bugs.
+type Exploration struct {
+	Outline string
+	Takes   time.Duration
 }
 
 // PendingOf lists all trials of new runs.

@@ -28,9 +28,9 @@ import (
 // Command is nines scorecard, with its flags.
 type Command struct {
 	Systems   []string `predictor:"system" placeholder:"NAME" group:"Scenario:" help:"Systems to measure: built-in protocols, real servers or system files. Default: the consensus and commit protocols in this binary."`
-	Quick     bool     `group:"Scenario:" help:"Inject each fault less often, and measure no throughput. A system in real time gets only the faults."`
+	Quick     bool     `group:"Scenario:" help:"Inject each fault less often, measure no throughput, and do not search for bugs. A system in real time gets only the faults."`
 	MaxRate   *float64 `placeholder:"OPS" group:"Scenario:" help:"Highest rate to try, in operations per second. Default: 200000, or 2000000 for in-process systems."`
-	TimeLimit *string  `placeholder:"TIME" group:"Scenario:" help:"How long the search of each system may take, with its rounds. Default: 2m, or for in-process systems 80s, and less if there are over eight."`
+	TimeLimit *string  `placeholder:"TIME" group:"Scenario:" help:"How long the saturation search of each system may take, with its rounds. Default: 2m, or for in-process systems 80s, and less if there are over eight."`
 	Seed      *string  `placeholder:"N" group:"Scenario:" help:"Random seed for the load and the faults."`
 	Set       []string `sep:"none" placeholder:"PATH=VALUE" group:"Scenario:" help:"Override a scenario field in the steps that it applies to, such as nodes=5. May be repeated."`
 	DryRun    bool     `group:"Safety:" help:"Print the steps, the faults and everything that would be started. Change nothing."`
@@ -48,11 +48,11 @@ type Command struct {
 // Help returns the details for nines scorecard --help.
 func (*Command) Help() string {
 	return "The scorecard says which system to choose for each goal. It has each system's downtime under many faults and per year, its " +
-		"verdict, latency and cost, its results under contention, and its throughput by cluster size. The built-in protocols take up to 20 " +
+		"verdict after a search for bugs, its latency and cost, its results under contention, and its throughput by cluster size. The built-in protocols take up to 20 " +
 		"minutes on an idle machine, or about one with --quick, which needs no idle machine. The faults of a real server run in real time, which takes much longer.\n\n" +
 		"Systems of the same kind are compared in interleaved rounds, which give each one's ratio to the first and its CPU time " +
 		"per operation. Systems that cannot be told apart tie.\n\n" +
-		"The steps are ordinary results of nines run and nines saturate, in a directory for each system. Ctrl-C reports the " +
+		"The steps are ordinary results of nines run, nines saturate and nines explore, in a directory for each system. Ctrl-C reports the " +
 		"completed steps, and nines report rebuilds the scorecard from them. See docs/guides/scorecard.md.\n\n" +
 		"With --slice, each slice runs some of the steps, and only nines merge reports values. The same command with the same --out continues a slice." +
 		cmdline.Examples(
@@ -63,7 +63,7 @@ func (*Command) Help() string {
 		) +
 		cmdline.ExitCodes(cmdline.Codes{
 			exit.OK:          "The scorecard is complete. 3PC's violation in a partition is expected, and does not count.",
-			exit.Violation:   "Any other consistency violation.",
+			exit.Violation:   "Any other consistency violation, including one that the search found.",
 			exit.Invalid:     "A value is missing or invalid, or a verdict is inconclusive.",
 			exit.Interrupted: cmdline.Interrupted,
 		})

@@ -89,7 +89,7 @@ func TestScorecardSteps(t *testing.T) {
 	const (
 		underLoad = "throttle hot-key-faults "
 		fixed     = "idle low-rate reads regions "
-		speed     = "node-load capacity saturate"
+		speed     = "node-load capacity explore saturate"
 		quick     = "faults " + fixed + "hot-key few-accounts" // of a commit protocol
 	)
 	for _, c := range []struct {
@@ -111,7 +111,7 @@ func TestScorecardSteps(t *testing.T) {
 		{"five nodes", Command{Quick: true, Set: []string{"nodes=5"}}, map[string]string{"2pc": quick, "2pc-raft": ""}, "Skipping 2pc-raft"},
 		{"links for three nodes", Command{Quick: true, Systems: []string{"raft"}, Set: []string{"links=[[0s, 2ms, 4ms], [2ms, 0s, 2ms], [4ms, 2ms, 0s]]"}},
 			map[string]string{"raft": "faults " + underLoad + fixed + "conflicts hot-key"}, "raft/more-faults"},
-		{"a server", Command{Systems: []string{"etcd"}}, map[string]string{"etcd": "faults more-faults low-rate reads regions region-reads saturate"}, ""},
+		{"a server", Command{Systems: []string{"etcd"}}, map[string]string{"etcd": "faults more-faults low-rate reads regions region-reads explore saturate"}, ""},
 		{"a server, quick", Command{Quick: true, Systems: []string{"etcd"}}, map[string]string{"etcd": "faults more-faults"}, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -168,7 +168,7 @@ func TestScorecardFollowsTimeoutAndDisk(t *testing.T) {
 		if len(s.Faults) > 0 && s.Faults[0].For != 50*time.Second {
 			t.Errorf("%s: faults of %v, want ten election timeouts", run.Name, s.Faults[0].For)
 		}
-		if len(s.Faults) == 0 && s.Disk.Sync != 10*time.Millisecond {
+		if len(s.Faults) == 0 && run.exploration == nil && s.Disk.Sync != 10*time.Millisecond {
 			t.Errorf("%s: fsyncs of %v", run.Name, s.Disk.Sync)
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"nines/analysis/scorecard"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/explore"
 	"nines/cmd/internal/resultdir"
 	"nines/internal/text"
 	"nines/results"
@@ -148,6 +149,11 @@ func readScorecard(ctx context.Context, dir string, open stepOpener) (*scorecard
 		r := &c.Rows[i]
 		if err := readSteps(ctx, filepath.Join(dir, r.System), &r.Steps, open); err != nil {
 			return nil, err
+		}
+		if r.Exploration, err = explore.Result(filepath.Join(dir, r.System, scorecard.ExploreStep)); err != nil {
+			return nil, exit.BadInput(err)
+		} else if r.Exploration != nil {
+			trials += r.Exploration.Trials
 		}
 		for _, step := range r.Steps.ByName() {
 			trials += len(step.Trials) + len(step.Violations)

@@ -15,6 +15,7 @@ import (
 	"nines/cmd/internal/attempt"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/explore"
 	"nines/cmd/internal/sliceset"
 	"nines/results"
 )
@@ -36,7 +37,7 @@ func Merge(ctx context.Context, t console.Terminal, r sliceset.Request) error {
 	defer out.Close()
 	merged := mergeCards(r.Set, cards, sources)
 	for i, row := range merged.Rows {
-		if err := copySteps(ctx, sources, i, &row, filepath.Join(out.Dir, row.System)); err != nil {
+		if err := copySteps(ctx, sources, i, row.System, filepath.Join(out.Dir, row.System)); err != nil {
 			return err
 		}
 	}
@@ -94,7 +95,7 @@ func piecesOf(attempts []sliceset.Input, cards map[string]*scorecard.Card) map[s
 	pieces := make(map[string][]stepID)
 	for i, row := range cards[attempts[0].Dir].Rows {
 		isStuck := slices.ContainsFunc(attempts, func(in sliceset.Input) bool { return cards[in.Dir].Rows[i].Stuck != "" })
-		for step := range row.Steps.ByName() {
+		for _, step := range allSteps() {
 			if row.Split[step].Slice != attempts[0].Slice.Index {
 				continue
 			}
@@ -114,9 +115,18 @@ func piecesOf(attempts []sliceset.Input, cards map[string]*scorecard.Card) map[s
 func outcomeOf(ctx context.Context, dir string, c *scorecard.Card, steps []stepID) (attempt.Outcome, error) {
 	var all []analysis.Summary
 	var status error
+	var search *scorecard.Exploration
 	finished := true
 	for _, step := range steps {
 		row := &c.Rows[step.plan]
+		if step.name == scorecard.ExploreStep {
+			var err error
+			if search, err = explore.Result(filepath.Join(dir, row.System, step.name)); err != nil {
+				return attempt.Outcome{}, err
+			}
+			finished = finished && (search != nil && search.Ended || !row.Plans(step.name))
+			continue
+		}
 		run, trials, err := openStep(ctx, filepath.Join(dir, row.System, step.name))
 		switch {
 		case err != nil:
@@ -134,7 +144,26 @@ func outcomeOf(ctx context.Context, dir string, c *scorecard.Card, steps []stepI
 			finished = false
 		}
 	}
-	return attempt.Of(all, finished, status, attempt.Breaches{}), nil
+	return withSearch(attempt.Of(all, finished, status, attempt.Breaches{}), search), nil
+}
+
+// withSearch adds a search for bugs to an outcome. An attempt with any finding is preferred, so that none is lost.
+func withSearch(o attempt.Outcome, e *scorecard.Exploration) attempt.Outcome {
+	if e == nil {
+		return o
+	}
+	state := attempt.Valid
+	if !e.Ended {
+		state = attempt.Unfinished
+	} else if !e.Conclusive {
+		state = attempt.Invalid
+	}
+	if o.Trials == 0 || state < o.State {
+		o.State = state
+	}
+	o.Trials += e.Trials
+	o.Violation = o.Violation || e.Findings != nil
+	return o
 }
 
 // mergeCards returns the card as it is before a report.
@@ -170,16 +199,16 @@ func mergeCards(set *sliceset.Set, cards map[string]*scorecard.Card, sources map
 }
 
 // copySteps copies each step of the system in row i from its source, in place of what an earlier merge has left in dir.
-func copySteps(ctx context.Context, sources map[stepID]sliceset.Input, i int, row *scorecard.Row, dir string) error {
+func copySteps(ctx context.Context, sources map[stepID]sliceset.Input, i int, system, dir string) error {
 	inputs := map[string]sliceset.Input{scorecard.StuckStep: sources[stepID{i, scorecard.FaultStep}]}
-	for name := range row.Steps.ByName() {
+	for _, name := range allSteps() {
 		inputs[name] = sources[stepID{i, name}]
 	}
 	for name, in := range inputs {
 		if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
 			return err
 		}
-		from := filepath.Join(row.System, name)
+		from := filepath.Join(system, name)
 		if _, err := os.Lstat(filepath.Join(in.Dir, from)); in.Dir == "" || errors.Is(err, fs.ErrNotExist) {
 			continue
 		}

@@ -43,11 +43,16 @@ type plannedStep struct {
 	Name string
 	Plan runner.Plan
 	Jobs runner.Jobs
+
+	exploration *exploration // if set, Plan is only the template of its trials
 }
 
 func (s plannedStep) pending() runner.Pending {
 	p := runner.PendingOf(s.Plan)[0]
 	p.Jobs = s.Jobs
+	if s.exploration != nil {
+		p.Exploration = &s.exploration.Exploration
+	}
 	return p
 }
 

@@ -12,6 +12,7 @@ import (
 	"nines/bench/run/assembly"
 	"nines/cmd/internal/attempt"
 	"nines/cmd/internal/exit"
+	"nines/cmd/internal/explore"
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/results"
@@ -35,6 +36,9 @@ func (r *scoreRun) remaining(ctx context.Context, plans []systemPlan, groups []*
 			steps = g.steps
 		}
 		for _, step := range steps {
+			if explore.IsDir(dirOf(step)) { // a search always continues, and keeps its findings
+				continue
+			}
 			if g.forSpeed || !runner.CanResume(dirOf(step), assembly.OutsideOf(g.pending[0].Scenario)...) {
 				if err := setAside(ctx, dirOf(step)); err != nil {
 					return nil, err

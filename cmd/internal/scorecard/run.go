@@ -19,6 +19,7 @@ import (
 	"nines/cmd/internal/resultdir"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/saturate"
+	"nines/internal/humanize"
 	"nines/results"
 )
 
@@ -185,6 +186,12 @@ func (r *scoreRun) step(ctx context.Context, p systemPlan, s plannedStep, output
 		return false
 	}
 	dir := filepath.Join(r.dir, p.System, s.Name)
+	if s.exploration != nil {
+		if !output.Quiet {
+			r.show.Line("%s: searching for bugs for about %s; results: %s", p.System, humanize.Span(s.exploration.Takes), dir)
+		}
+		return r.completed(p.System, r.explore(ctx, s, dir))
+	}
 	request := runner.Request{Output: output, Jobs: s.Jobs, Within: r.show, StopIfStuck: true}
 	if resultdir.IsFile(filepath.Join(dir, results.ManifestFile)) { // see [scoreRun.remaining]
 		request.Resume, request.Outside = dir, assembly.OutsideOf(s.Plan.Scenario)

@@ -139,10 +139,9 @@ func reportSlice(t console.Terminal, o console.Mode, dir string, c *scorecard.Ca
 func describeOwnSteps(row *scorecard.Row, slice results.Slice) string {
 	var steps []string
 	for _, name := range row.Planned {
-		step := row.Steps.ByName()[name]
 		switch {
-		case row.Split[name].Slice != slice.Index || step == nil:
-		case len(step.Trials) == 0:
+		case row.Split[name].Slice != slice.Index:
+		case row.LacksResults(name):
 			steps = append(steps, name+" (no results)")
 		default:
 			steps = append(steps, name)

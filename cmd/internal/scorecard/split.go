@@ -28,7 +28,7 @@ type group struct {
 //
 //   - The steps of a class that measure speed in real time are one group, because their values are compared.
 //   - The other steps of an in-process system are one, because all are repeated if it cannot run in virtual time.
-//   - Each step with faults of a real server is one.
+//   - Each step with faults of a real server is one, and so is its search for bugs.
 func groupSteps(plans []systemPlan) (groups []*group, err error) {
 	type key struct {
 		class        scorecard.Class
@@ -42,7 +42,7 @@ func groupSteps(plans []systemPlan) (groups []*group, err error) {
 		}
 		for n, name := range p.row().Planned {
 			k := key{class: p.Class}
-			switch hasFaults := name == scorecard.FaultStep || name == scorecard.MoreFaultsStep; {
+			switch hasFaults := name == scorecard.FaultStep || name == scorecard.MoreFaultsStep || name == scorecard.ExploreStep; {
 			case p.InProcess && n < len(p.Runs):
 				k.system = p.System
 			case hasFaults:

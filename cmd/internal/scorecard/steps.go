@@ -114,6 +114,9 @@ func (p *scorePlanner) addSteps(count int) (systemPlan, error) {
 		}
 	}
 	p.addFaultless()
+	if !p.cmd.Quick {
+		p.addExploration()
+	}
 	return p.systemPlan, nil
 }
 
