@@ -108,8 +108,12 @@ type application struct {
 
 func (a application) Nodes() []string { return []string{a.at.Name} }
 
-func (a application) Dial(ctx context.Context, _ string, session uint64) (bench.Client, error) {
-	return a.Client.Dial(ctx, a.at, "", session)
+// Dial returns a client that opens a session for each request, as the balancer of an application does.
+func (a application) Dial(context.Context, string, uint64) (bench.Client, error) {
+	return bench.Func(func(ctx context.Context, op *bench.Op) (bench.Reply, error) {
+		session, _ := a.Client.Dial(ctx, a.at, "", 0) // it opens no connection, and cannot fail
+		return session.Do(ctx, op)
+	}), nil
 }
 
 // watchClient is the client with which nines watch probes a URL.

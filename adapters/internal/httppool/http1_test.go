@@ -70,8 +70,16 @@ func overPipes(t *testing.T, serve func(net.Conn)) *Pool {
 			defer server.Close()
 			serve(server)
 		}()
-		return client, nil
+		return buffered{client}, nil
 	}})
+}
+
+// A buffered connection accepts data after its peer has closed it, as TCP does.
+type buffered struct{ net.Conn }
+
+func (c buffered) Write(p []byte) (int, error) {
+	_, _ = c.Conn.Write(p)
+	return len(p), nil
 }
 
 func TestIdleCloseWithoutTCPState(t *testing.T) {
