@@ -97,7 +97,7 @@ func (c Chart) PNG(f Format) ([]byte, error) {
 	c.paint(draw.NewCanvas(builtInGlyphs{canvas}, canvas.width, canvas.height), f)
 	var b bytes.Buffer
 	encoder := png.Encoder{CompressionLevel: png.BestSpeed}
-	if err := encoder.Encode(&b, canvas.pixels); err != nil {
+	if err := encoder.Encode(&b, paletted(canvas.pixels)); err != nil {
 		return nil, fmt.Errorf("draw chart %s as PNG: %w", c.Name, err)
 	}
 	return b.Bytes(), nil
