@@ -7,6 +7,7 @@ import (
 	"os"
 	"reflect"
 	"strings"
+	"sync"
 
 	"github.com/alecthomas/kong"
 
@@ -14,6 +15,7 @@ import (
 	"nines/bench/scenario"
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/calibrate"
+	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/check"
 	"nines/cmd/internal/claims"
 	"nines/cmd/internal/cleanup"
@@ -131,12 +133,16 @@ func execute(ctx context.Context, args []string, t console.Terminal, outside ...
 	credentials.Learn(secrets, c.Run.Credentials, c.Watch.Credentials, c.Cleanup.Credentials)
 	if !k.Selected().Hidden { // the output of a hidden command is for another process
 		t = t.Escaped()
+		paceCollector() // a hidden one has its own settings
 	}
 	again := func(ctx context.Context, args []string, t console.Terminal) int {
 		return execute(ctx, args, t, outside...)
 	}
 	return exit.Report(k.Run(t, k8s.Executor(again)), errs)
 }
+
+// paceCollector runs once, because a command can execute another.
+var paceCollector = sync.OnceFunc(func() { capacity.PaceCollector(100) })
 
 // onlyCommand leaves the other commands out of the parser, because reading all their flags takes longer
 // than many commands do. It leaves out none if there is no command of that name.

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
-	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -32,14 +31,9 @@ func summarize(dir string, readOnly bool) (analysis.Summary, error) {
 }
 
 // isLong reports whether a trial needs so much memory that it should be analysed alone.
-func isLong(dir string) bool { return hasMore(dir, record.DefaultWhole) }
-
-// isLarge reports whether a trial would need hundreds of megabytes at [GCPercent].
-func isLarge(dir string) bool { return hasMore(dir, 200_000) }
-
-func hasMore(dir string, samples int64) bool {
+func isLong(dir string) bool {
 	n, err := results.CountSamples(filepath.Join(dir, results.SamplesFile))
-	return err == nil && n > samples // an unreadable file counts as small, and fails later in the analysis
+	return err == nil && n > record.DefaultWhole // an unreadable file counts as small, and fails later in the analysis
 }
 
 // binaryID identifies this build of nines by the size and the ID of its file, which a copy on another machine has
@@ -57,9 +51,6 @@ func binaryID() string {
 	return fmt.Sprintf("%d bytes with ID %s", f.Size(), id)
 }
 
-// manyTrials is the number of summaries, of about 100 kB each, from which [GCPercent] would cost too much memory.
-const manyTrials = 200
-
 // summarizeAll analyses the trials, reusing summaries that this build wrote. It uses one worker for
 // every two CPUs, because each analysis is itself concurrent and holds its trial in memory. Long trials,
 // which take gigabytes, are analysed one at a time.
@@ -70,9 +61,6 @@ func summarizeAll(ctx context.Context, dirs []string, readOnly bool) ([]analysis
 		next    atomic.Int64
 		alone   sync.Mutex
 	)
-	if len(dirs) <= manyTrials && !slices.ContainsFunc(dirs, isLarge) {
-		defer debug.SetGCPercent(debug.SetGCPercent(GCPercent))
-	}
 	by := binaryID()
 	one := func(i int64) {
 		known, ok := analysis.Known(dirs[i], by)
@@ -99,6 +87,6 @@ func summarizeAll(ctx context.Context, dirs []string, readOnly bool) ([]analysis
 	return all, errs
 }
 
-// GCPercent is the GOGC of trial processes, so that garbage collection takes less CPU time from the
-// systems under test. The analysis of small trials uses it too.
+// GCPercent is the GOGC of trial processes in real time, so that garbage collection takes less CPU time from the
+// systems under test.
 const GCPercent = 400

@@ -33,6 +33,7 @@ func (c *encoder) reset() { c.recs, c.buf = c.recs[:0], c.buf[:0] }
 // renew is like reset, but does not overwrite the data of earlier records, which is still in use.
 func (c *encoder) renew() {
 	const chunk = 16 << 10
+	clear(c.recs) // the records of one large write would otherwise keep its data alive
 	if c.recs, c.buf = c.recs[:0], c.buf[len(c.buf):]; cap(c.buf) < chunk/16 {
 		c.buf = make([]byte, 0, chunk)
 	}

@@ -25,6 +25,7 @@ import (
 	"nines/bench/run/setup"
 	"nines/bench/run/virtualtime"
 	"nines/bench/trial"
+	"nines/cmd/internal/capacity"
 	"nines/cmd/internal/console"
 	"nines/cmd/internal/contact"
 	"nines/cmd/internal/credentials"
@@ -92,7 +93,8 @@ func (c *Request) Run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 	tell.watched = c.Watch
 	defer tell.stop()
 	if p.Virtual() {
-		runtime.GOMAXPROCS(1) // trials in virtual time run in parallel, on one CPU each
+		runtime.GOMAXPROCS(1)      // trials in virtual time run in parallel, on one CPU each
+		capacity.PaceCollector(25) // a collection takes no virtual time
 		asTest(func(test *testing.T) int {
 			err := stopIfUnwritable(tell, record(ctx, run, x, tell, &virtual{t: test, tell: tell, stuck: virtualtime.DefaultTimeout}))
 			tell.stop()
