@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	"nines/adapters/existing/footprint"
 	"nines/adapters/server"
@@ -71,7 +72,10 @@ func serverCaps() chaos.Caps { return server.Caps | server.OfMachines | chaos.Al
 
 // Systems returns the in-process systems. See [Broken] for the negative controls, and [Servers] for the
 // real servers.
-func Systems() []System { return inProcess(protocols.Correct()) }
+func Systems() []System { return slices.Clone(systems()) }
+
+// systems builds the rows once, because planning looks up a system many times for each trial.
+var systems = sync.OnceValue(func() []System { return inProcess(protocols.Correct()) })
 
 // Broken returns the negative controls: systems with planted bugs that the checkers must detect. No
 // default run includes them.
@@ -111,7 +115,7 @@ func (s *System) Supports(k *chaos.Kind) bool {
 // Lookup finds a system by its name.
 func Lookup(name string) (System, error) {
 	var names []string
-	for _, list := range []func() []System{Systems, Servers, ClientsOnly, Broken, func() []System { return []System{URL()} }} {
+	for _, list := range []func() []System{systems, Servers, ClientsOnly, Broken, func() []System { return []System{URL()} }} {
 		for _, s := range list() {
 			if s.Name == name || slices.Contains(s.Aliases, name) {
 				s.Name = cmp.Or(s.recordedAs, s.Name)
