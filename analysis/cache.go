@@ -2,7 +2,10 @@ package analysis
 
 import (
 	"crypto/sha256"
+	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 
@@ -48,7 +51,9 @@ func save(dir string, s *Summary, latency []byte, records []results.File) error 
 	if err := results.WriteBytes(filepath.Join(dir, results.LatencyFile), latency); err != nil {
 		return err
 	}
-	if err := results.WriteJSON(filepath.Join(dir, results.TrialSummaryFile), s); err != nil {
+	// Indentation would double the largest file of most trials.
+	compact := func(w io.Writer) error { return jsonv2.MarshalWrite(w, s, json.DefaultOptionsV1()) }
+	if err := results.WriteFile(filepath.Join(dir, results.TrialSummaryFile), compact); err != nil {
 		return err
 	}
 	stamp, err := stampOf(dir, s.By, &s.Facts, records)

@@ -194,6 +194,9 @@ func finish(run *results.Run, all []analysis.Summary, over bool, beside report.B
 		err = run.End(time.Now())
 	}
 	stored.FindGaps(run, all)
+	if !run.Manifest().Slice.IsZero() { // merging draws them for the whole run
+		beside.NoChartFiles = true
+	}
 	var years []*project.Projection
 	if err == nil {
 		if years, err = writeReport(run, all, beside); err != nil {

@@ -1,7 +1,7 @@
 // Package scorecard implements nines scorecard, which plans and runs the steps that compare systems.
 //
 // With an election timeout below the default, the probe rate of the faults rises to ten probes per timeout, up to 200
-// per second. With --quick, the steps have no charts. If a system or a setting rules out more-faults or a step at a
+// per second. The steps write no files of charts. If a system or a setting rules out more-faults or a step at a
 // fixed rate, the command says so and skips that step. Likewise, it leaves the systems with replicated shards out of
 // the default ones if the cluster cannot be divided into those shards.
 package scorecard

@@ -21,7 +21,6 @@ type systemPlan struct {
 
 	Runs  []plannedStep // the steps that need no knee, beginning with the faults
 	Speed *speedPlan    // nil in a quick scorecard, and if another slice measures the speed
-	Quick bool
 
 	capacity func(clients int, round scorecard.Round) (runner.Plan, error) // see [scoreRun.repeatCapacity]
 

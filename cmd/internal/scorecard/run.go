@@ -38,7 +38,7 @@ type scoreRun struct {
 
 func newScoreRun(t console.Terminal, o runner.Options, card *scorecard.Card) *scoreRun {
 	t.Out = io.Discard
-	return &scoreRun{card: card, terminal: t, output: console.Mode{Quiet: o.Output.Quiet}}
+	return &scoreRun{card: card, terminal: t, output: console.Mode{Quiet: o.Output.Quiet, NoChartFiles: true}}
 }
 
 func (r *scoreRun) writeCard() error {
@@ -135,7 +135,7 @@ func (r *scoreRun) runVirtual(ctx context.Context, plans []systemPlan) (passed [
 			}
 		}
 		running.Go(func() {
-			passed[i] = r.runSteps(ctx, p.limitedTo(trials), console.Mode{Quiet: true})
+			passed[i] = r.runSteps(ctx, p.limitedTo(trials), console.Mode{Quiet: true, NoChartFiles: true})
 			<-slots
 		})
 	}
@@ -148,7 +148,6 @@ func (r *scoreRun) runSteps(ctx context.Context, p systemPlan, output console.Mo
 	if len(p.Runs) == 0 { // another slice or an earlier attempt has them
 		return true
 	}
-	output.NoChartFiles = p.Quick // they would take much of the time of a quick scorecard
 	for i, step := range p.Runs {
 		completed := r.step(ctx, p, step, output)
 		if i == 0 && !completed {

@@ -84,7 +84,7 @@ type scorePlanner struct {
 // plan returns the steps of one of count systems.
 func (c *Command) plan(name string, system scenario.System, sets []string, count int) (systemPlan, error) {
 	p := scorePlanner{cmd: c, name: name, sets: append(c.libraryDefaults(system), sets...)}
-	p.System, p.Quick = system.Label, c.Quick
+	p.System = system.Label
 	for _, e := range assembly.Catalog(c.Outside...).Systems {
 		if e.Name == system.Name {
 			p.Commit = e.Partitioned
