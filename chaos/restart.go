@@ -32,6 +32,12 @@ func ChangesRelease(f Fault) (changes bool) {
 // losesPowerByDefault reports whether the fault takes the options graceful and crash, and has neither.
 func (f *fault) losesPowerByDefault() bool { return f.kind.graceful != 0 && !f.graceful && !f.crash }
 
+// TakesCrash reports whether the kind has the option crash, with which it needs only [CanCrash]. It is an implementation detail of nines.
+func (k Kind) TakesCrash() bool {
+	declared := kindOf(k.Name)
+	return declared != nil && declared.graceful != 0
+}
+
 // RestartByCrash gives the option crash to each restart that would lose power, for a host that cannot. It changes f, and is an
 // implementation detail of nines.
 func RestartByCrash(f Fault) {

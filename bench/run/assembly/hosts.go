@@ -96,9 +96,9 @@ func fixedMembership(why error) func(kind string) error {
 // Supports reports whether the host can inject a kind of fault into a system that supports it.
 func (h *Host) Supports(k *chaos.Kind) bool { return h.injects(k.Needs, k.Name) }
 
-// Offers is like [Host.Supports], but also counts a restart that the host injects by a crash. See [chaos.RestartByCrash].
+// Offers is like [Host.Supports], but also counts a kind that the host can inject only with the option crash.
 func (h *Host) Offers(k *chaos.Kind) bool {
-	return h.Supports(k) || h.Name == results.ComposeHost && k.Name == "restart"
+	return h.Supports(k) || k.TakesCrash() && h.injects(chaos.CanCrash, k.Name)
 }
 
 // Injects reports whether the host can inject every part of a fault into a system that supports them.
