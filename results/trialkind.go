@@ -19,8 +19,9 @@ const (
 // The zero value is a run on nodes that nines started.
 type TrialKind struct {
 	watch       bool // nines watch recorded it
-	existing    bool // it ran on the endpoints host, as every recorded watch does, or on the compose host
-	sandboxed   bool // it ran on the sandbox host, or on the compose host
+	existing    bool // it ran on the endpoints host, as every recorded watch does
+	copied      bool // it ran on the compose host
+	sandboxed   bool // it ran on the sandbox host
 	inProcess   bool // it ran on the inproc host
 	imported    bool // it is a history or a request log that another tool recorded
 	untimed     bool // the imported file has no timestamps
@@ -39,8 +40,9 @@ type TrialKind struct {
 func KindOf(f *Facts) TrialKind {
 	k := TrialKind{
 		watch:       f.Kind == WatchKind,
-		existing:    f.Host == Endpoints || f.Host == ComposeHost,
-		sandboxed:   f.Host == "sandbox" || f.Host == ComposeHost,
+		existing:    f.Host == Endpoints,
+		copied:      f.Host == ComposeHost,
+		sandboxed:   f.Host == "sandbox",
 		inProcess:   f.Host == "inproc",
 		probes:      f.Probe != 0,
 		onlyProbes:  f.Probing,
@@ -69,15 +71,22 @@ func (k TrialKind) IsImported() bool { return k.imported }
 // OnExistingCluster reports whether nines was a client of a cluster that it did not start, in a run or a watch.
 // Such a cluster has other clients, a configuration that nines does not know, and perhaps a proxy or further nodes.
 // All of that is also true of the copy of a Compose project.
-func (k TrialKind) OnExistingCluster() bool { return k.existing }
+func (k TrialKind) OnExistingCluster() bool { return k.existing || k.copied }
+
+// OnPrivateCopy reports whether that cluster was the copy of a Compose project. nines then knows all its nodes, brings them
+// down itself, sees every other exit, and cannot move them to other machines.
+func (k TrialKind) OnPrivateCopy() bool { return k.copied }
+
+// OnEndpoints reports whether it was any other existing cluster, of which nines knows only the addresses that the user named.
+func (k TrialKind) OnEndpoints() bool { return k.existing }
 
 // StartedCluster reports whether nines started the nodes, and so knows all of them and how they are configured.
 // It does not for an existing cluster or an imported history.
-func (k TrialKind) StartedCluster() bool { return !k.existing && !k.imported }
+func (k TrialKind) StartedCluster() bool { return !k.OnExistingCluster() && !k.imported }
 
 // HasLocalServers reports whether the nodes were processes that nines started on its own machine. They do not
 // have the priority of the load generator, so the send lag does not show whether they waited for a CPU.
-func (k TrialKind) HasLocalServers() bool { return k.sandboxed }
+func (k TrialKind) HasLocalServers() bool { return k.sandboxed || k.copied }
 
 // InProcess reports whether the nodes ran inside the process of the trial, and so have no CPU time or memory of their own.
 func (k TrialKind) InProcess() bool { return k.inProcess }
@@ -115,7 +124,7 @@ func (k TrialKind) OutagesFromWorkload() bool { return k.imported && !k.probes }
 
 // OnlyProbesService reports whether the whole load is the probes of an existing cluster. They share a limited
 // number of connections, so a probe that was never sent says nothing about the service.
-func (k TrialKind) OnlyProbesService() bool { return k.existing && k.onlyProbes }
+func (k TrialKind) OnlyProbesService() bool { return k.OnExistingCluster() && k.onlyProbes }
 
 // UsesBroker reports whether the operations publish and receive messages, instead of reading and writing keys.
 // Facts.Messages does not tell, because it is missing if the trial ended before the drain.

@@ -19,12 +19,15 @@ import (
 // nodes that were down, and incidents.
 func existingService(run *view.Run) (all []Message) {
 	for _, t := range run.Trials {
-		if !results.KindOf(&t.Facts).OnExistingCluster() {
-			continue
-		}
-		messages := slices.Concat(nodesDown(t), incidentMessages(t), failedConnections(t))
-		if t.Facts.Services != nil { // nines has brought the nodes down itself, and knows of every other exit
+		kind := results.KindOf(&t.Facts)
+		var messages []Message
+		switch {
+		case kind.OnEndpoints():
+			messages = slices.Concat(nodesDown(t), incidentMessages(t), failedConnections(t))
+		case kind.OnPrivateCopy():
 			messages = append(projectMessages(t), failedConnections(t)...)
+		default:
+			continue
 		}
 		for _, m := range messages {
 			if len(run.Trials) > 1 {
@@ -32,7 +35,7 @@ func existingService(run *view.Run) (all []Message) {
 			}
 			all = append(all, m)
 		}
-		if m, ok := lossNotCounted(t); ok && t.Facts.Services == nil && !slices.Contains(all, m) {
+		if m, ok := lossNotCounted(t); ok && kind.OnEndpoints() && !slices.Contains(all, m) {
 			all = append(all, m)
 		}
 	}

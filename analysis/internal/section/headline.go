@@ -22,7 +22,7 @@ func clusterSize(s *view.System) string {
 		least, most = min(least, len(t.Facts.Nodes)), max(most, len(t.Facts.Nodes))
 	}
 	size := humanize.Counts(least, most, "node")
-	if f := s.Facts(); results.KindOf(f).OnExistingCluster() && f.Services == nil { // the cluster may have more nodes than were named
+	if results.KindOf(s.Facts()).OnEndpoints() { // the cluster may have more nodes than were named
 		size = humanize.Counts(least, most, "endpoint")
 	}
 	return size + shardCount(s)

@@ -86,7 +86,7 @@ func (t *trial) checkServerCPU(c *checklist) {
 	stalled := min(1, m.Stalled.Seconds()/t.End.Seconds())
 	saw := fmt.Sprintf("A thread was waiting for a CPU %.0f%% of the time, so the servers may have recovered more slowly than on dedicated machines.", 100*stalled)
 	do := "Lower " + rateToLower(&t.Facts) + ", use more CPU cores, or run the nodes on other machines with --hosts."
-	if t.Facts.Services != nil {
+	if t.Kind().OnPrivateCopy() {
 		do = "Lower " + rateToLower(&t.Facts) + ", or use more CPU cores."
 	}
 	c.add(warning(gateServerCPU, false, saw, do), func(p *metricPeriod) []flaws.Impact {
