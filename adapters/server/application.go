@@ -106,30 +106,45 @@ func (s *Instances) withStartTimeout(ctx context.Context) (context.Context, cont
 // Restart stops all instances gracefully, and starts them again. They then have no cache that could hide a lost write, and no
 // broken connection that could fake one. An instance that does not start gets no requests, and it is an error if none does.
 func (s *Instances) Restart(ctx context.Context) error {
-	stopping, cancel := context.WithTimeout(ctx, applicationStopTimeout)
-	defer cancel()
-	var all sync.WaitGroup
-	for _, in := range s.all {
-		all.Go(func() {
-			if in.stopGracefully(stopping) != nil {
-				_ = in.kill() // it may be down already
-			}
-		})
-	}
-	all.Wait()
-	ctx, cancel = s.withStartTimeout(ctx)
-	defer cancel()
-	var errs []error
-	for _, in := range s.all {
-		if err := s.start(ctx, in, in.ping); err != nil {
-			errs = append(errs, err)
+	stop := func(ctx context.Context, in *instance) {
+		if in.stopGracefully(ctx) != nil {
 			_ = in.kill() // it may be down already
 		}
 	}
-	if len(errs) == len(s.all) {
-		return fmt.Errorf("restart the application: %w", errs[0])
+	return s.restart(ctx, len(s.all), stop, func(ctx context.Context, in *instance) error {
+		err := s.start(ctx, in, in.ping)
+		if err != nil {
+			_ = in.kill() // it may be down already
+		}
+		return err
+	})
+}
+
+// restart restarts groups of instances side by side. The instances of a group stop at once, and then start in turn.
+func (s *Instances) restart(ctx context.Context, groupSize int, stop func(context.Context, *instance), start func(context.Context, *instance) error) error {
+	errs := make([]error, len(s.all))
+	var groups sync.WaitGroup
+	for group := range slices.Chunk(s.all, groupSize) {
+		groups.Go(func() {
+			stopping, cancel := context.WithTimeout(ctx, applicationStopTimeout)
+			defer cancel()
+			var stops sync.WaitGroup
+			for _, in := range group {
+				stops.Go(func() { stop(stopping, in) })
+			}
+			stops.Wait()
+			starting, cancel := s.withStartTimeout(ctx)
+			defer cancel()
+			for _, in := range group {
+				errs[in.index] = start(starting, in)
+			}
+		})
 	}
-	return nil
+	groups.Wait()
+	if slices.Contains(errs, nil) {
+		return nil
+	}
+	return fmt.Errorf("restart the application: %w", errs[0])
 }
 
 // start starts an instance, and waits until it listens and try succeeds.

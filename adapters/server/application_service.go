@@ -71,31 +71,19 @@ func (s *ServiceInstances) await(ctx context.Context, in *instance, try func(con
 	}
 }
 
-// Restart is like [Instances.Restart].
+// Restart is like [Instances.Restart], but no instance waits for another.
 func (s *ServiceInstances) Restart(ctx context.Context) error {
-	errs := make([]error, len(s.all))
-	var all sync.WaitGroup
-	for i, in := range s.all {
-		all.Go(func() {
-			stopping, cancel := context.WithTimeout(ctx, applicationStopTimeout)
-			defer cancel()
-			if s.site.Stop(stopping, in.place.Name) != nil {
-				_ = s.site.Crash(in.place.Name) // Start reports a failure
-			}
-			starting, cancel := s.withStartTimeout(ctx)
-			defer cancel()
-			if errs[i] = s.site.Start(in.place.Name); errs[i] == nil {
-				errs[i] = s.await(starting, in, in.ping)
-			}
-		})
-	}
-	all.Wait()
-	for _, err := range errs {
-		if err == nil {
-			return nil
+	stop := func(ctx context.Context, in *instance) {
+		if s.site.Stop(ctx, in.place.Name) != nil {
+			_ = s.site.Crash(in.place.Name) // Start reports a failure
 		}
 	}
-	return fmt.Errorf("restart the application: %w", errs[0])
+	return s.restart(ctx, 1, stop, func(ctx context.Context, in *instance) error {
+		if err := s.site.Start(in.place.Name); err != nil {
+			return err
+		}
+		return s.await(ctx, in, in.ping)
+	})
 }
 
 // close ends the health checks. s may be nil.
