@@ -68,7 +68,7 @@ func (p *page) command(c *Command) {
 	p.block("    " + c.Usage) // not fenced, because TestExamples runs fenced command lines
 	for text := range strings.SplitSeq(c.Detail, "\n\n") {
 		switch {
-		case text == "", text == "Exit codes:", exitCode.MatchString(text):
+		case text == "", text == "Examples:", text == "Exit codes:", exitCode.MatchString(text):
 		case strings.HasPrefix(text, "  "):
 			p.code("sh", strings.ReplaceAll(text[2:], "\n  ", "\n"))
 		default:

@@ -3,6 +3,7 @@
 package reference
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -74,19 +75,20 @@ func (p *page) table(head []string, rows [][]string) {
 	p.block(strings.Join(lines, "\n"))
 }
 
-// omitRepeated returns the elements that no earlier section describes, and records that the section with this heading
-// does. For the others it returns references, such as "as for etcd: `binary`, `reads`".
+// omitRepeated returns the elements that the section with this heading has to describe, and records that it does. For those of
+// an earlier section it returns a reference, such as "as for redis: `wait`, `route`", unless they are too few to be worth looking up.
 func omitRepeated[T comparable](described map[T]string, heading string, all []T, name func(T) string) (own []T, references []string) {
-	var sections []string
+	const fewest = 3
+	names := map[string][]string{} // by section
 	for _, x := range all {
-		section := described[x]
-		if section == "" {
-			described[x], own = heading, append(own, x)
-		} else if i := slices.Index(sections, section); i >= 0 {
-			references[i] += ", " + code(name(x))
-		} else {
-			sections = append(sections, section)
-			references = append(references, "as for "+link(section, section)+": "+code(name(x)))
+		described[x] = cmp.Or(described[x], heading)
+		names[described[x]] = append(names[described[x]], code(name(x)))
+	}
+	for _, x := range all {
+		if section := described[x]; section == heading || len(names[section]) < fewest {
+			own = append(own, x)
+		} else if names[section][0] == code(name(x)) {
+			references = append(references, "as for "+link(section, section)+": "+strings.Join(names[section], ", "))
 		}
 	}
 	return own, references

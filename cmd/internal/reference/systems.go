@@ -38,7 +38,7 @@ func systemsPage() string {
 
 // commonSettings describes the settings that at least half of the real servers have, and returns them with its heading.
 func (p *page) commonSettings(systems listing.Topic) map[listing.Setting]string {
-	const heading = "Servers in general"
+	const heading = "Most servers"
 	servers := systems.Groups[slices.IndexFunc(systems.Groups, func(g listing.Group) bool { return g.Title == listing.ServersTitle })].Items
 	count, described := map[listing.Setting]int{}, map[listing.Setting]string{}
 	var common []listing.Setting
@@ -51,7 +51,7 @@ func (p *page) commonSettings(systems listing.Topic) map[listing.Setting]string 
 	}
 	slices.SortFunc(common, func(a, b listing.Setting) int { return strings.Compare(a.Name, b.Name) })
 	p.heading(2, heading)
-	p.paragraph("Most servers have these settings. The section of each server names those that it has.")
+	p.paragraph("Each server names those of these settings that it has.")
 	p.settings(common)
 	return described
 }
