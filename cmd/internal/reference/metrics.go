@@ -1,7 +1,9 @@
 package reference
 
 import (
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 
 	"nines/analysis/report"
@@ -13,6 +15,9 @@ import (
 // percentile matches the words in which the definitions of the percentiles of one quantity differ.
 var percentile = regexp.MustCompile(`^(median|[\d.]+th percentile( of the)?|highest|longest) (latency|time|delay) `)
 
+// ofFault matches the periods that many definitions share.
+var ofFault = regexp.MustCompile(`; for a fault, (while it was active|from its injection to the next fault or the end of the trial)`)
+
 func metricsPage() string {
 	p := newPage("Metrics")
 	topic := listing.Metrics()
@@ -22,13 +27,21 @@ func metricsPage() string {
 		if g.Title == listing.ColumnsTitle {
 			continue
 		}
-		var rows [][]string
+		rows := map[string][][]string{} // by period
 		for _, m := range g.Items {
-			description := percentile.ReplaceAllString(strings.TrimSuffix(m.Description, listing.LessIsBetter), "$3 ")
-			rows = mergeRow(rows, []string{code(m.Name), humanize.Sentence(description)})
+			text, period := percentile.ReplaceAllString(strings.TrimSuffix(m.Description, listing.LessIsBetter), "$3 "), ""
+			if found := ofFault.FindStringSubmatch(text); found != nil {
+				text, period = strings.Replace(text, found[0], "", 1), found[1]
+			}
+			rows[period] = mergeRow(rows[period], []string{code(m.Name), humanize.Sentence(text)})
 		}
 		p.heading(2, g.Title)
-		p.table([]string{"Name", "Description"}, rows)
+		for _, period := range slices.Sorted(maps.Keys(rows)) {
+			if period != "" {
+				p.paragraph("For a fault, the following are measured " + period + ".")
+			}
+			p.table([]string{"Name", "Description"}, rows[period])
+		}
 	}
 	return p.String()
 }

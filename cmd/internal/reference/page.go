@@ -88,7 +88,7 @@ func omitRepeated[T comparable](described map[T]string, heading string, all []T,
 		if section := described[x]; section == heading || len(names[section]) < fewest {
 			own = append(own, x)
 		} else if names[section][0] == code(name(x)) {
-			references = append(references, "as for "+link(section, section)+": "+strings.Join(names[section], ", "))
+			references = append(references, "as for "+link(strings.ToLower(section), section)+": "+strings.Join(names[section], ", "))
 		}
 	}
 	return own, references
