@@ -42,7 +42,6 @@ func (k scoreKind) overview() Table {
 		{"follower crash, hot key", func(s *view.Score) view.Value { return s.Contention.FollowerCrash }},
 		regions,
 		{"p99 at 10% conflicts", func(s *view.Score) view.Value { return s.Contention.SomeP99 }},
-		{"p50, hot key", func(s *view.Score) view.Value { return s.Contention.P50 }},
 	}
 	if k.commit {
 		columns = []scoreColumn{crash, regions, {"commits on few accounts", func(s *view.Score) view.Value { return s.Contention.FewAccounts }}}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"nines/analysis/scorecard"
+	"nines/bench/run/assembly"
 	"nines/cmd/internal/explore"
 	"nines/cmd/internal/runner"
 	"nines/cmd/internal/thresholdreport"
@@ -15,10 +16,10 @@ import (
 // The size of the search for bugs. In virtual time it is a number of trials, so that the result does not depend on the
 // machine. BenchmarkFind in bench/explore shows how many the planted bugs need.
 const (
-	consensusTrials = 400
-	commitTrials    = 120                   // these cost more, and their planted bugs need fewer
-	timePerTrial    = 40 * time.Millisecond // on two cores, for the estimate
-	timeForServers  = 5 * time.Minute
+	exploredTrials = 400
+	shardedTrials  = 100                   // for commit protocols on many nodes, whose trials cost more and whose planted bugs need fewer
+	timePerTrial   = 40 * time.Millisecond // on two cores, for the estimate
+	timeForServers = 5 * time.Minute
 )
 
 // An exploration is a search for bugs in one system.
@@ -41,9 +42,9 @@ func (p *scorePlanner) addExploration() {
 		c.Set = withoutFields(c.Set, "disk")
 	}
 	if p.simulated() {
-		c.Trials, c.For, c.Shrink = consensusTrials, new("30m"), new("10s") // that time only ends a search whose trials hang
-		if p.Commit {
-			c.Trials = commitTrials
+		c.Trials, c.For, c.Shrink = exploredTrials, new("30m"), new("10s") // that time only ends a search whose trials hang
+		if x, err := assembly.Specify(assembly.List(p.Runs[0].Plan.Scenario)[0]); err == nil && p.Commit && len(x.Nodes) > 5 {
+			c.Trials = shardedTrials
 		}
 		c.Set, takes = append(c.Set, "time=virtual"), time.Duration(c.Trials)*timePerTrial
 	} else if p.InProcess {

@@ -29,6 +29,15 @@ func TestSearchGetsTheFieldsOfTheSystemButNotOfTheLoad(t *testing.T) {
 	}
 }
 
+func TestOnlyLargeClustersOfShardsGetFewerTrials(t *testing.T) {
+	plans, _ := planned(t, Command{Systems: []string{"2pc", "2pc-raft"}})
+	for i, want := range []uint64{exploredTrials, shardedTrials} {
+		if got := plans[i].Runs[len(plans[i].Runs)-1].exploration.request.Trials; got != want {
+			t.Errorf("%s gets %d trials, want %d", plans[i].System, got, want)
+		}
+	}
+}
+
 // leaveSearch writes the record of a search of ten trials.
 func leaveSearch(t *testing.T, card, state string) (file string) {
 	t.Helper()
