@@ -34,7 +34,7 @@ func BenchmarkGrowth(b *testing.B) {
 
 // BenchmarkCommands runs the most expensive commands that need no server. With -short, each runs only a part.
 func BenchmarkCommands(b *testing.B) {
-	thirtyNodes := []string{"run", "steady", "--systems", "etcdraft", "--time", "virtual", "--nodes", "30", "--duration", "20s",
+	failover := []string{"run", "steady", "--systems", "etcdraft", "--time", "virtual", "--duration", "20s",
 		"--set", "faults=[{at: 8s, for: 4s, fault: kill(leader)}]"}
 	for _, c := range []struct {
 		name        string
@@ -44,7 +44,7 @@ func BenchmarkCommands(b *testing.B) {
 		{"scorecard-quick", []string{"scorecard", "--quick"}, "", "--systems 2pc"},
 		{"scorecard-plan", []string{"scorecard", "--dry-run"}, "", "--systems 2pc"},
 		{"postmortems", []string{"run"}, "--repeat 6 " + twelvePostmortems, "dynamodb-retries"},
-		{"30-nodes", thirtyNodes, "--rate 2000", "--rate 20"},
+		{"30-nodes", failover, "--nodes 30 --rate 2000", "--rate 20"},
 	} {
 		if testing.Short() {
 			c.whole = c.part
