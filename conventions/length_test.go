@@ -16,6 +16,7 @@ func TestManualIsShort(t *testing.T) {
 	}{
 		{"README.md", 999, func(name string) bool { return name == "README.md" }},
 		{"docs/reference", 45_000, generated},
+		{"the rest of docs", 50_000, func(name string) bool { return strings.HasPrefix(name, "docs/") && !generated(name) }},
 	} {
 		words := 0
 		for _, d := range all {
