@@ -19,15 +19,15 @@ type CPU struct {
 }
 
 // goTCP is the preset with the costs of a Go server that has TCP connections to its peers, and serves its clients over
-// HTTP. go run ./testbed/cpucosts measures them, and docs/hosts.md has the machine.
+// HTTP. go run ./testbed/cpucosts measures them, and docs/hosts.md has the machines.
 const goTCP = "go-tcp"
 
 const (
 	goTCPPerMessage    = 4900 * time.Nanosecond
 	goTCPPerRequest    = 24 * time.Microsecond
 	goTCPPerKiB        = 90 * time.Nanosecond
-	goTCPPerCommand    = 2500 * time.Nanosecond
-	goTCPPerDependency = 900 * time.Nanosecond
+	goTCPPerCommand    = 1800 * time.Nanosecond
+	goTCPPerDependency = 680 * time.Nanosecond
 )
 
 func (c *CPU) hasCosts() bool {
