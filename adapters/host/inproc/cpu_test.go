@@ -43,9 +43,10 @@ func within(q *inproc.Queued, timeout time.Duration, node string, session uint64
 	return client.Do(ctx, &bench.Op{Kind: kind, Key: 1, Arg: session, Size: bench.MinValueSize})
 }
 
+// A forwarded request and its response cost n1 as much as a request of its own client.
 func TestAbandonedRequestIsStillServed(t *testing.T) {
 	for _, node := range []string{"n1", "n2"} {
-		withQueued(t, results.CPUCosts{PerRequest: time.Second}, func(t *testing.T, q *inproc.Queued) {
+		withQueued(t, results.CPUCosts{PerRequest: time.Second, PerMessage: time.Second / 2}, func(t *testing.T, q *inproc.Queued) {
 			if _, err := within(q, time.Millisecond, node, 7, bench.Write); bench.OutcomeOf(err) != bench.Unknown {
 				t.Errorf("a write to %s that waited in its queue ended with %v, want an unknown outcome", node, err)
 			}
@@ -60,12 +61,14 @@ func TestAbandonedRequestIsStillServed(t *testing.T) {
 	}
 }
 
-// The forwarding node repeats its request before the slow one gets to it.
+// The forwarding node repeats its request before the paused one gets to it.
 func TestResentForwardedRequestCostsNothing(t *testing.T) {
-	withQueued(t, results.CPUCosts{PerRequest: time.Second, PerMessage: time.Millisecond}, func(t *testing.T, q *inproc.Queued) {
+	withQueued(t, results.CPUCosts{PerMessage: time.Millisecond}, func(t *testing.T, q *inproc.Queued) {
+		succeed(t, q.Pause("n1"))
+		time.AfterFunc(time.Second, func() { _ = q.Resume("n1") }) // otherwise the write times out
 		_, err := within(q, time.Minute, "n2", 1, bench.Write)
 		succeed(t, err)
-		if messages, used := q.Cost().Messages, q.ModeledCPU()[0].Used; messages < 3 || used != time.Second+time.Millisecond {
+		if messages, used := q.Cost().Messages, q.ModeledCPU()[0].Used; messages < 3 || used != 2*time.Millisecond {
 			t.Errorf("n1 used %v, with %d messages: want one request and one response", used, messages)
 		}
 	})
