@@ -130,8 +130,8 @@ func wantReconnect(t *testing.T, r applicationTrial, reconnects bool) {
 }
 
 // TestOrdersOfTheGuide stalls the replication under the example application, and then crashes the primary.
+// It does not run beside other tests, which on two slow CPUs leave its servers no healthy baseline.
 func TestOrdersOfTheGuide(t *testing.T) {
-	clitest.Slow(t)
 	for _, replication := range []string{"asynchronous", "synchronous"} {
 		t.Run(replication, func(t *testing.T) {
 			needsSystem(t, "patroni")
