@@ -1,6 +1,8 @@
 package metric
 
 import (
+	"math"
+
 	"nines/analysis"
 	"nines/analysis/internal/downtime"
 	"nines/analysis/internal/flaws"
@@ -61,7 +63,8 @@ func added(application, database Sample, both float64) Sample {
 		return None()
 	}
 	x := application
-	x.Value = x.Map(func(ms float64) float64 { return max(0, ms-both) })
+	// Times are recorded in nanoseconds. Any finer difference is a rounding error, which a table would print in full.
+	x.Value = x.Map(func(ms float64) float64 { return max(0, math.Round((ms-both)*1e6)/1e6) })
 	if both > 0 {
 		longer := database.Upper - database.Estimate
 		if database.Censored { // its rest is not within what was observed of the application
