@@ -1,16 +1,20 @@
 package scorecard
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
+	"strings"
 
 	"nines/analysis/scorecard"
 	"nines/cmd/internal/console"
+	"nines/cmd/internal/resultdir"
+	"nines/results"
 )
 
 // The step capacity begins with so many clients, and is repeated at most so often.
@@ -19,10 +23,23 @@ const (
 	furtherRounds = 2
 )
 
+// nextRoundStep is the directory of a further round, until it replaces the step capacity.
+const nextRoundStep = scorecard.CapacityStep + "-next"
+
 // capacityStep returns the step capacity with that many clients.
-func (p *scorePlanner) capacityStep(clients int, duration time.Duration) faultlessStep {
-	return p.modeledStep(scorecard.CapacityStep, clients,
-		"load.arrivals=closed", "load.rate=", fmt.Sprint("load.sessions=", clients), fmt.Sprint("duration=", duration))
+func (p *scorePlanner) capacityStep(clients int) faultlessStep {
+	return p.modeledStep(scorecard.CapacityStep, clients, "load.arrivals=closed", "load.rate=", fmt.Sprint("load.sessions=", clients), "duration=500ms")
+}
+
+// furtherCapacityStep returns the step capacity with a load for each size. The clients are by the number of nodes.
+func (p *scorePlanner) furtherCapacityStep(clients map[int]int, rounds []scorecard.Round) faultlessStep {
+	var cells []string
+	for _, r := range rounds {
+		cells = append(cells, fmt.Sprintf("{nodes: %d, load.sessions: %d, warmup: %v, duration: %v}", r.Nodes, clients[r.Nodes], r.Warmup, r.Duration))
+	}
+	step := p.capacityStep(slices.Max(slices.Collect(maps.Values(clients))))
+	step.defining = append(step.defining, "matrix={together: ["+strings.Join(cells, ", ")+"]}")
+	return step
 }
 
 // modeledStep returns a step with modeled CPU time on several sizes of clusters.
@@ -40,7 +57,7 @@ func (p *scorePlanner) modeledStep(name string, clients int, defining ...string)
 	return step
 }
 
-// repeatCapacity replaces the step capacity by further rounds, as long as [scorecard.NextRound] asks for them. An earlier
+// repeatCapacity replaces the step capacity by further rounds, as long as [scorecard.NextRounds] asks for them. An earlier
 // round stays in its place until the next has ended.
 func (r *scoreRun) repeatCapacity(ctx context.Context, p systemPlan, output console.Mode) error {
 	dirOf := func(step string) string { return filepath.Join(r.dir, p.System, step) }
@@ -49,36 +66,46 @@ func (r *scoreRun) repeatCapacity(ctx context.Context, p systemPlan, output cons
 	if err := errors.Join(err1, err2); err != nil {
 		return err
 	}
-	const nextStep = scorecard.CapacityStep + "-next"
-	clients := firstClients
+	clients := map[int]int{}
 	for range furtherRounds {
-		next, isUseful := scorecard.NextRound(earlier, nodeLoad)
-		if !isUseful {
+		rounds := scorecard.NextRounds(earlier, nodeLoad)
+		if rounds == nil {
 			break
 		}
-		clients *= next.Growth
-		plan, err := p.capacity(clients, next)
-		if err := errors.Join(err, os.RemoveAll(dirOf(nextStep))); err != nil {
+		for _, next := range rounds {
+			clients[next.Nodes] = cmp.Or(clients[next.Nodes], firstClients) * next.Growth
+		}
+		plan, err := p.capacity(clients, rounds)
+		if err := errors.Join(err, os.RemoveAll(dirOf(nextRoundStep))); err != nil {
 			return err
 		}
 		// One trial at a time, because the memory was divided for fewer clients.
-		if !r.step(ctx, p, plannedStep{Name: nextStep, Plan: plan, Jobs: 1}, output) {
+		if !r.step(ctx, p, plannedStep{Name: nextRoundStep, Plan: plan, Jobs: 1}, output) {
 			break
 		}
-		_, later, err := openStep(ctx, dirOf(nextStep))
+		_, later, err := openStep(ctx, dirOf(nextRoundStep))
 		if err != nil {
 			return err
 		}
-		if next.Growth > 1 && scorecard.Collapsed(earlier, later) {
-			return setAside(ctx, dirOf(nextStep))
+		if scorecard.Collapsed(earlier, later, rounds) {
+			return setAside(ctx, dirOf(nextRoundStep))
 		}
 		if err := setAside(ctx, dirOf(scorecard.CapacityStep)); err != nil {
 			return err
 		}
-		if err := os.Rename(dirOf(nextStep), dirOf(scorecard.CapacityStep)); err != nil {
+		if err := os.Rename(dirOf(nextRoundStep), dirOf(scorecard.CapacityStep)); err != nil {
 			return err
 		}
 		earlier = later
 	}
 	return nil
+}
+
+// restartRounds sets a step capacity aside if it was interrupted in a further round, because its own result is not final.
+func restartRounds(ctx context.Context, stepDir string) error {
+	next := filepath.Join(filepath.Dir(stepDir), nextRoundStep)
+	if filepath.Base(stepDir) != scorecard.CapacityStep || !resultdir.IsFile(filepath.Join(next, results.ManifestFile)) {
+		return nil
+	}
+	return errors.Join(setAside(ctx, stepDir), setAside(ctx, next))
 }

@@ -1,9 +1,7 @@
 package scorecard
 
 import (
-	"fmt"
 	"slices"
-	"time"
 
 	"nines/analysis/scorecard"
 	"nines/bench/scenario"
@@ -62,7 +60,7 @@ func (p *scorePlanner) faultlessSteps() []faultlessStep {
 		{name: scorecard.ProposerStep, applies: full && p.InProcess && !p.Commit,
 			defining: []string{everyNode, "load.arrivals=poisson", "load.rate=500"}},
 		p.modeledStep(scorecard.NodeLoadStep, firstClients, "duration=1s", "load.arrivals=poisson", "load.rate=5000"),
-		p.capacityStep(firstClients, 500*time.Millisecond),
+		p.capacityStep(firstClients),
 	}
 }
 
@@ -82,10 +80,8 @@ func (p *scorePlanner) addFaultless() {
 			p.addOptional(step.name, command(step))
 		}
 	}
-	p.capacity = func(clients int, round scorecard.Round) (runner.Plan, error) {
-		step := p.capacityStep(clients, round.Duration)
-		step.defining = append(step.defining, fmt.Sprint("warmup=", round.Warmup))
-		return command(step).Plan()
+	p.capacity = func(clients map[int]int, rounds []scorecard.Round) (runner.Plan, error) {
+		return command(p.furtherCapacityStep(clients, rounds)).Plan()
 	}
 }
 

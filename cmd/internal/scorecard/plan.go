@@ -22,7 +22,7 @@ type systemPlan struct {
 	Runs  []plannedStep // the steps that need no knee, beginning with the faults
 	Speed *speedPlan    // nil in a quick scorecard, and if another slice measures the speed
 
-	capacity func(clients int, round scorecard.Round) (runner.Plan, error) // see [scoreRun.repeatCapacity]
+	capacity func(clients map[int]int, rounds []scorecard.Round) (runner.Plan, error) // see [scoreRun.repeatCapacity]
 
 	// inRealTime returns the plan for a system that cannot run in virtual time. It is nil if the user insists on that.
 	inRealTime func() (systemPlan, error)

@@ -31,6 +31,11 @@ func (r *scoreRun) remaining(ctx context.Context, plans []systemPlan, groups []*
 	var todo []*group
 	for _, g := range groups {
 		dirOf := func(step stepID) string { return filepath.Join(r.dir, plans[step.plan].System, step.name) }
+		for _, step := range g.steps {
+			if err := restartRounds(ctx, dirOf(step)); err != nil {
+				return nil, err
+			}
+		}
 		steps := slices.DeleteFunc(slices.Clone(g.steps), func(step stepID) bool { return hasEnded(dirOf(step)) })
 		if g.forSpeed && len(steps) > 0 { // the systems are compared at one time and on one machine
 			steps = g.steps

@@ -122,6 +122,8 @@ func TestSliceContinuesItsSteps(t *testing.T) {
 	leave("raft/faults", true)
 	leave("raft/more-faults", false)
 	leave("raft/saturate", true) // its rounds were interleaved with those of paxos, which has none
+	leave("raft/capacity", true) // its result is not final, because a further round has begun
+	leave("raft/capacity-next", false)
 	card.Rows[1].Stuck = "a mutex"
 	left, err := r.remaining(t.Context(), plans, own)
 	if err != nil {
