@@ -5,11 +5,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"nines/analysis"
 	"nines/analysis/plot/plottest"
 	"nines/analysis/rounds"
+	"nines/analysis/saturation"
 	"nines/analysis/scorecard"
 	"nines/results"
 	"nines/testbed/support/golden"
@@ -54,6 +56,7 @@ func TestScorecardComparesEachClass(t *testing.T) {
 	}
 	for i, throughput := range []float64{200e3, 50e3, 200e3, 160e3, 60e3} {
 		addRounds(&rows[i], rounds.Variable, inRounds(rows[i].System, throughput, i))
+		rows[i].Steps.Found.Closed = []saturation.Closed{{Sessions: 512, Throughput: throughput}, {Sessions: 4096, Throughput: throughput}}
 	}
 	addRounds(&rows[0], rounds.BaselineVariable, inRounds("single", 300e3, 0))
 	c, dir, summary := writeScorecard(t, rows...)
@@ -74,5 +77,15 @@ func TestScorecardComparesEachClass(t *testing.T) {
 			t.Fatal(err)
 		}
 		mustSay(t, string(text), "slower", "single")
+	}
+
+	for name, closed := range map[string][]saturation.Closed{
+		"still grows with its sessions": {{Sessions: 512, Throughput: 7e3}, {Sessions: 4096, Throughput: 50e3}},
+		"had one number of sessions":    {{Sessions: 4096, Throughput: 50e3}},
+	} {
+		rows[1].Steps.Found.Closed = closed
+		if _, _, summary := writeScorecard(t, rows[1], rows[4]); strings.Contains(summary, "Requests/s, one machine") {
+			t.Errorf("a throughput that %s has lost:\n%s", name, summary)
+		}
 	}
 }

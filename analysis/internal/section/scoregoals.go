@@ -131,10 +131,11 @@ func throughputGoal(c *scorecard.Card) goal {
 	}
 }
 
-// lacksSessions reports whether the throughput of a closed loop still followed its sessions at the largest number of them.
+// lacksSessions reports whether more sessions might raise the throughput of a closed loop: it still followed them at
+// the largest number, or the search had time for only one number.
 func lacksSessions(closed []saturation.Closed) bool {
 	if len(closed) < 2 {
-		return false
+		return true
 	}
 	fewer, most := closed[len(closed)-2], closed[len(closed)-1]
 	return most.Throughput/fewer.Throughput > max(1.5, float64(most.Sessions)/float64(fewer.Sessions)/2)
