@@ -48,7 +48,7 @@ type Command struct {
 // Help returns the details for nines scorecard --help.
 func (*Command) Help() string {
 	return "The scorecard says which system to choose for each goal. It has each system's downtime under many faults and per year, its " +
-		"verdict after a search for bugs, its latency and cost, its results under contention, and its throughput by cluster size. The built-in protocols take up to 20 " +
+		"verdict after a search for bugs, its latency and cost, its results under contention, and its throughput by cluster size. The built-in protocols take up to 30 " +
 		"minutes on an idle machine, or about one with --quick, which needs no idle machine. The faults of a real server run in real time, which takes much longer.\n\n" +
 		"Systems of the same kind are compared in interleaved rounds, which give each one's ratio to the first and its CPU time " +
 		"per operation. Systems that cannot be told apart tie.\n\n" +
